@@ -3,10 +3,14 @@ package io.defradb.node;
 import io.defradb.acp.Principal;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.FleetStatus;
 import io.defradb.fleet.Invitation;
+import io.defradb.fleet.MemberChange;
 import io.defradb.fleet.Plan;
+import io.defradb.fleet.Stranding;
+import java.util.List;
 import java.util.Optional;
 
 /** The fleet operations of a node that cannot be a member of a fleet. */
@@ -41,17 +45,32 @@ record DisabledFleet(String reason) implements Fleet {
   }
 
   @Override
-  public Plan apply(String yaml, long expectedNumber, Principal caller) {
+  public Plan apply(String yaml, long expectedNumber, Principal caller, Confirmation confirmation) {
     throw error();
   }
 
   @Override
-  public Invitation invite(Invitation.Request request) {
+  public Invitation invite(Invitation.Request request, Confirmation confirmation) {
     throw error();
   }
 
   @Override
-  public void revoke(String name, boolean keepsCommits) {
+  public List<Stranding> change(MemberChange change, Confirmation confirmation) {
+    throw error();
+  }
+
+  @Override
+  public void admit(String name) {
+    throw error();
+  }
+
+  @Override
+  public void join(String token) {
+    throw error();
+  }
+
+  @Override
+  public List<Stranding> revoke(String name, boolean keepsCommits, Confirmation confirmation) {
     throw error();
   }
 

@@ -1,20 +1,16 @@
 package io.defradb.cli.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
-import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.cli.command.Flag;
 import io.defradb.text.ControlCharacters;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
 /** The CLI command {@code defradb fleet apply}, which shows the plan of a file and applies it. */
@@ -34,7 +30,8 @@ final class FleetApplyCommand {
         .taking(Arguments.exactly(1, "<file>"))
         .with(
             Flag.on("dry-run", "Only show the plan"),
-            Flag.on("yes", "Do not ask for confirmation on a terminal").withShorthand('y'));
+            Flag.on("yes", "Do not ask for confirmation, even if undelivered writes are stranded")
+                .withShorthand('y'));
   }
 
   private static void apply(Call call, BooleanSupplier isTerminal) throws IOException {
@@ -48,29 +45,29 @@ final class FleetApplyCommand {
     String fleet = plan.path("fleet").asText();
     String number = plan.path("number").asText();
     if (plan.path("steps").isEmpty()) {
+      if (!call.isOn("dry-run")) { // the hub stores which file was applied last
+        node.send("POST", "/fleet/apply", Map.of("number", number), yaml);
+      }
       out.println("No changes: fleet " + fleet + " stays at description " + number + ".");
       return;
     }
     out.println("Plan for description " + number + " of fleet " + fleet + ":");
     plan.path("steps").forEach(step -> out.println("  " + ControlCharacters.escape(step.asText())));
+    StrandingCall.warn(out, plan);
     out.flush();
     if (call.isOn("dry-run")) {
       out.println("Nothing was changed (--dry-run).");
       return;
     }
-    if (!call.isOn("yes") && !isInput && isTerminal.getAsBoolean()) {
-      requireConfirmation(console);
+    boolean asks = !call.isOn("yes") && !isInput && isTerminal.getAsBoolean();
+    if (asks) {
+      StrandingCall.requireConfirmation(console, "Apply this plan?", "the plan");
     }
-    node.send("POST", "/fleet/apply", Map.of("number", number), yaml);
+    Map<String, String> parameters = new TreeMap<>(Map.of("number", number));
+    if (call.isOn("yes") || (asks && !plan.path("strandings").isEmpty())) {
+      parameters.put("confirm", "true");
+    }
+    node.send("POST", "/fleet/apply", parameters, yaml);
     out.println("Applied description " + number + ".");
-  }
-
-  private static void requireConfirmation(Console console) throws IOException {
-    console.err().print("Apply this plan? [y/N] ");
-    console.err().flush();
-    String reply = new BufferedReader(new InputStreamReader(console.in(), UTF_8)).readLine();
-    if (reply == null || !reply.strip().matches("(?i)y|yes")) {
-      throw new CommandException("the plan was not confirmed, so nothing was changed");
-    }
   }
 }

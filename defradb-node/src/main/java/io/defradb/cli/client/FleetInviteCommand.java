@@ -10,6 +10,8 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,8 +24,9 @@ final class FleetInviteCommand {
 
   private FleetInviteCommand() {}
 
-  static Command command() {
-    return Command.named("invite", "Print a token for start --join", FleetInviteCommand::invite)
+  static Command command(BooleanSupplier isTerminal) {
+    return Command.named(
+            "invite", "Print a token for start --join", call -> invite(call, isTerminal))
         .taking(Arguments.none())
         .with(
             Flag.text("expires", "How long the token is valid, such as 30m or 7d")
@@ -32,20 +35,24 @@ final class FleetInviteCommand {
             Flag.text("name", "Name of the single member; for a hub, its name in fleet.yaml"),
             Flag.text("role", "Role of the members: hub, or one in fleet.yaml")
                 .withDefault("device"),
-            Flag.number("uses", "How many members can join").withDefault("1"));
+            Flag.number("uses", "How many members can join").withDefault("1"),
+            StrandingCall.YES);
   }
 
-  private static void invite(Call call) throws IOException {
+  private static void invite(Call call, BooleanSupplier isTerminal) throws IOException {
     JsonBody labels = JsonBody.object();
     labels(call).forEach(labels::text);
-    JsonBody request =
-        JsonBody.object()
-            .text("name", call.text("name").orElse(""))
-            .text("role", call.text("role").orElse(""))
-            .json("labels", labels.toString())
-            .json("uses", Long.toString(Long.parseLong(call.word("uses").orElse("1"))))
-            .json("lifetimeSeconds", Long.toString(seconds(call.word("expires").orElse(LIFETIME))));
-    JsonNode invitation = NodeCall.parse(NodeCall.of(call).post("/fleet/invite", request));
+    Supplier<JsonBody> request =
+        () ->
+            JsonBody.object()
+                .text("name", call.text("name").orElse(""))
+                .text("role", call.isGiven("role") ? call.text("role").orElse("") : "")
+                .json("labels", labels.toString())
+                .json("uses", Long.toString(Long.parseLong(call.word("uses").orElse("1"))))
+                .json(
+                    "lifetimeSeconds",
+                    Long.toString(seconds("expires", call.word("expires").orElse(LIFETIME))));
+    JsonNode invitation = new StrandingCall(call, isTerminal).post("/fleet/invite", request);
     call.console().out().println(invitation.path("token").asText());
     call.console().out().flush();
     int uses = invitation.path("uses").asInt();
@@ -74,7 +81,8 @@ final class FleetInviteCommand {
     return labels;
   }
 
-  private static long seconds(String duration) {
+  /** Parses the value of a flag that is a time such as {@code 1d12h}. */
+  static long seconds(String flag, String duration) {
     Matcher parts = DURATION.matcher(duration);
     long seconds = 0;
     if (parts.matches()) {
@@ -84,7 +92,8 @@ final class FleetInviteCommand {
       }
     }
     if (seconds == 0) {
-      throw new CommandException("--expires must be a time such as 30m, 24h or 7d: " + duration);
+      throw new CommandException(
+          "--" + flag + " must be a time such as 30m, 24h or 7d: " + duration);
     }
     return seconds;
   }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,13 @@ class FleetCommandsTest {
           "invite", "{\"token\":\"secret\",\"role\":\"device\",\"uses\":2,\"expiry\":\"soon\"}",
           "key/export", "{\"key\":\"the-key\"}");
 
+  private static final String STRANDS =
+      "{\"error\":\"pump has a backlog\",\"code\":\"STRANDS_DATA\"}";
+
   @TempDir Path folder;
+
+  /** The number of further requests without a confirmation that the server rejects. */
+  private final AtomicInteger strandingRequests = new AtomicInteger();
 
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private final Map<String, String> responses = new ConcurrentHashMap<>(RESPONSES);
@@ -66,9 +73,13 @@ class FleetCommandsTest {
         "/api/v0/fleet/",
         exchange -> {
           String target = exchange.getRequestURI().toString().replace("/api/v0/fleet/", "");
-          requests.add(target + " " + new String(exchange.getRequestBody().readAllBytes(), UTF_8));
-          exchange.sendResponseHeaders(200, 0);
-          exchange.getResponseBody().write(responses.getOrDefault(target, "").getBytes(UTF_8));
+          String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+          requests.add(target + " " + body);
+          boolean strands = !body.contains("confirm") && strandingRequests.getAndDecrement() > 0;
+          exchange.sendResponseHeaders(strands ? 400 : 200, 0);
+          exchange
+              .getResponseBody()
+              .write((strands ? STRANDS : responses.getOrDefault(target, "")).getBytes(UTF_8));
           exchange.close();
         });
     server.start();
@@ -86,7 +97,14 @@ class FleetCommandsTest {
 
   private Ran runOnTerminal(String reply, String line) {
     return run(
-        new Group("fleet", "", () -> List.of(FleetApplyCommand.command(() -> true))), reply, line);
+        new Group(
+            "fleet",
+            "",
+            () ->
+                List.of(
+                    FleetApplyCommand.command(() -> true), FleetMemberCommands.revoke(() -> true))),
+        reply,
+        line);
   }
 
   private Ran run(Group fleet, String input, String line) {
@@ -129,6 +147,36 @@ class FleetCommandsTest {
     assertThat(ran.exit()).isEqualTo(exit);
     assertThat(ran.out()).contains("Add the type Note");
     assertThat(requests.stream().anyMatch(it -> it.startsWith("apply"))).isEqualTo(isApplied);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "false, '', revoke pump,           1, 1",
+    "false, '', revoke pump --yes,     0, 1",
+    "false, '', revoke pump --wait 1m, 0, 2",
+    "true,  no, revoke pump,           1, 1",
+    "true,  y,  revoke pump,           0, 2"
+  })
+  void givenABacklog_whenRevoking_thenTheCommandNeedsAConfirmationOrWaits(
+      boolean isTerminal, String reply, String line, int exit, int sent) {
+    strandingRequests.set(1);
+
+    Ran ran = isTerminal ? runOnTerminal(reply, line) : run(line);
+
+    assertThat(ran.exit()).isEqualTo(exit);
+    assertThat(requests).hasSize(sent);
+    assertThat(ran.err().contains("pump has a backlog")).isEqualTo(isTerminal || exit == 1);
+    assertThat(requests.get(0).contains("strict")).isEqualTo(isTerminal || line.contains("wait"));
+  }
+
+  @Test
+  void givenAnUnknownBacklog_whenAScriptChangesTheDevice_thenItIsWarned() {
+    responses.put("change", "{\"strandings\":[{\"message\":\"pump is silent.\"}]}");
+
+    Ran ran = run("change pump --label site=south --remove-label shift");
+
+    assertThat(ran).isEqualTo(new Ran(0, "Changed pump.\n", "Warning: pump is silent.\n"));
+    assertThat(requests.get(0)).contains("{\"site\":\"south\"},\"removeLabels\":[\"shift\"]");
   }
 
   @Test

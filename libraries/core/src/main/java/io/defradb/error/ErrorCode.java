@@ -43,6 +43,8 @@ public enum ErrorCode {
   UNIQUE_VIOLATION(Category.REFUSED),
   NEGATIVE_COUNTER(Category.REFUSED),
   POSITION_MISMATCH(Category.REFUSED),
+  /** An operation of a fleet needs a confirmation, because it can strand undelivered writes. */
+  STRANDS_DATA(Category.REFUSED),
   FEED_GONE(Category.GONE),
   FORBIDDEN(Category.FORBIDDEN),
   /** The roles of the caller do not include a collection. */

@@ -1,12 +1,13 @@
 package io.defradb.fleet;
 
 import io.defradb.acp.Principal;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * The fleet operations of a node. All methods block and are thread-safe. Except for {@link
- * #status}, they throw unless the node is a hub or, for {@link #plan} and {@link #apply}, belongs
- * to no fleet yet.
+ * The fleet operations of a node. All methods block and are thread-safe. Except for {@link #status}
+ * and {@link #join}, they throw unless the node is a hub or, for {@link #plan} and {@link #apply},
+ * belongs to no fleet yet.
  */
 public interface Fleet {
   /** Returns what {@link #apply} would do with the text of a {@code fleet.yaml}. */
@@ -17,16 +18,50 @@ public interface Fleet {
    *
    * @param expectedNumber the {@link Plan#number} that the caller has reviewed; 0 = any
    */
-  Plan apply(String yaml, long expectedNumber, Principal caller);
+  Plan apply(String yaml, long expectedNumber, Principal caller, Confirmation confirmation);
 
-  Invitation invite(Invitation.Request request);
+  /** Applies a file, unless that is known to strand writes. */
+  default Plan apply(String yaml, long expectedNumber, Principal caller) {
+    return apply(yaml, expectedNumber, caller, Confirmation.REQUIRED_IF_KNOWN);
+  }
 
   /**
-   * Excludes a member for good.
+   * Issues a token. With the name of a device, it is for that device, which keeps its data. It also
+   * keeps its role or its labels if the request has none.
+   */
+  Invitation invite(Invitation.Request request, Confirmation confirmation);
+
+  /** Issues a token, unless redeeming it is known to strand writes. */
+  default Invitation invite(Invitation.Request request) {
+    return invite(request, Confirmation.REQUIRED_IF_KNOWN);
+  }
+
+  /**
+   * Changes the role and labels of a device, also of an offline one, and returns what that strands.
+   */
+  List<Stranding> change(MemberChange change, Confirmation confirmation);
+
+  /** Admits a device that this hub rejects because a revoked hub has signed its certificate. */
+  void admit(String name);
+
+  /**
+   * Redeems a new token on a device that is a member already. The device keeps its data. Throws if
+   * the hub rejects the token. If the hub cannot be reached, it throws too, and the device keeps
+   * dialling it.
+   */
+  void join(String token);
+
+  /**
+   * Excludes a member for good, and returns what that strands.
    *
    * @param keepsCommits whether other members may still deliver the commits that it has signed
    */
-  void revoke(String name, boolean keepsCommits);
+  List<Stranding> revoke(String name, boolean keepsCommits, Confirmation confirmation);
+
+  /** Excludes a member, unless that is known to strand writes. */
+  default void revoke(String name, boolean keepsCommits) {
+    revoke(name, keepsCommits, Confirmation.REQUIRED_IF_KNOWN);
+  }
 
   /** Returns all members on a hub, and only this node on a device; empty outside a fleet. */
   Optional<FleetStatus> status();

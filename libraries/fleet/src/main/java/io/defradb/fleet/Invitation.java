@@ -2,14 +2,17 @@ package io.defradb.fleet;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /**
  * The permission to join a fleet.
  *
  * @param token the secret text for {@code defradb start --join}
+ * @param strandings what the token strands when the device with its name redeems it
  */
-public record Invitation(String token, String role, int uses, Instant expiry) {
+public record Invitation(
+    String token, String role, int uses, Instant expiry, List<Stranding> strandings) {
   /**
    * The properties of the members that join with an invitation.
    *

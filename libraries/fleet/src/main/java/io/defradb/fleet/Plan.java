@@ -8,10 +8,22 @@ import java.util.List;
  * @param fleet the name of the fleet
  * @param number the number of the description after the changes
  * @param steps a sentence for each change, in order; empty if the file changes nothing
+ * @param strandings up to 100 members whose undelivered writes the changes can strand
  */
-public record Plan(String fleet, long number, List<String> steps) {
-  /** Copies the list. */
+public record Plan(String fleet, long number, List<String> steps, List<Stranding> strandings) {
+  /** Copies the lists. */
   public Plan {
     steps = List.copyOf(steps);
+    strandings = List.copyOf(strandings);
+  }
+
+  /** Creates a plan that strands nothing. */
+  public Plan(String fleet, long number, List<String> steps) {
+    this(fleet, number, steps, List.of());
+  }
+
+  /** Returns the same plan with what it strands. */
+  public Plan with(List<Stranding> found) {
+    return new Plan(fleet, number, steps, found);
   }
 }

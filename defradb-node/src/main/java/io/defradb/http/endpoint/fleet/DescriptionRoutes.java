@@ -14,8 +14,10 @@ final class DescriptionRoutes {
   private static final String PLAN =
       """
       {"type":"object","properties":{"fleet":{"type":"string"},"number":{"type":"integer"},
-      "steps":{"type":"array","items":{"type":"string"}}}}\
-      """;
+      "steps":{"type":"array","items":{"type":"string"}},\
+      """
+          + StrandingJson.STRANDINGS
+          + "}}";
 
   private DescriptionRoutes() {}
 
@@ -32,10 +34,19 @@ final class DescriptionRoutes {
                     "number",
                     "The number of the reviewed plan; fails if the fleet has changed since then",
                     "{\"type\":\"integer\",\"minimum\":0}")
+                .query(
+                    "confirm",
+                    "Proceed even if undelivered writes are stranded",
+                    "{\"type\":\"boolean\"}")
                 .textBody(YAML)
                 .answers(PLAN),
             (fleet, call) ->
-                response(fleet.apply(call.bodyText(), number(call), call.principal()))));
+                response(
+                    fleet.apply(
+                        call.bodyText(),
+                        number(call),
+                        call.principal(),
+                        StrandingJson.confirmation(call.queryFlag("confirm"), false)))));
   }
 
   private static long number(HttpCall call) {
@@ -51,6 +62,6 @@ final class DescriptionRoutes {
     var json = new JsonWriter().beginObject().name("fleet").string(plan.fleet());
     json.name("number").number(plan.number()).name("steps").beginArray();
     plan.steps().forEach(json::string);
-    return Response.json(json.endArray().endObject());
+    return StrandingJson.finish(json.endArray(), plan.strandings());
   }
 }

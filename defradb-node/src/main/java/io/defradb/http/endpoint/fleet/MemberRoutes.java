@@ -5,6 +5,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.Invitation;
+import io.defradb.fleet.MemberChange;
+import io.defradb.fleet.Stranding;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
@@ -13,9 +15,11 @@ import io.defradb.json.JsonType;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
-/** Defines the HTTP operations that invite and revoke the members of a fleet. */
+/** Defines the HTTP operations that invite, change, admit and revoke the members of a fleet. */
 final class MemberRoutes {
   private static final Duration LIFETIME = Duration.ofDays(1);
   private static final JsonShape INVITATION =
@@ -24,9 +28,27 @@ final class MemberRoutes {
           .text("role")
           .with("labels", new JsonType.MapOf(JsonType.Simple.TEXT))
           .integer("uses")
-          .integer("lifetimeSeconds");
+          .integer("lifetimeSeconds")
+          .flag("confirm")
+          .flag("strict");
   private static final JsonShape REVOCATION =
-      JsonShape.of("http.revocationRequest").text("name").flag("keepCommits");
+      JsonShape.of("http.revocationRequest")
+          .text("name")
+          .flag("keepCommits")
+          .flag("confirm")
+          .flag("strict");
+  private static final JsonShape CHANGE =
+      JsonShape.of("http.memberChange")
+          .text("name")
+          .text("role")
+          .with("labels", new JsonType.MapOf(JsonType.Simple.TEXT))
+          .texts("removeLabels")
+          .flag("confirm")
+          .flag("strict");
+  private static final JsonShape ADMISSION = JsonShape.of("http.admissionRequest").text("name");
+  private static final JsonShape JOIN = JsonShape.of("http.joinRequest").text("token");
+  private static final String STRANDINGS =
+      "{\"type\":\"object\",\"properties\":{" + StrandingJson.STRANDINGS + "}}";
 
   private MemberRoutes() {}
 
@@ -39,42 +61,106 @@ final class MemberRoutes {
                     {"type":"object","properties":{"name":{"type":"string"},"role":{"type":"string"},
                     "labels":{"type":"object","additionalProperties":{"type":"string"}},
                     "uses":{"type":"integer","minimum":1,"default":1},
-                    "lifetimeSeconds":{"type":"integer","minimum":1,"default":86400}}}\
-                    """)
+                    "lifetimeSeconds":{"type":"integer","minimum":1,"default":86400},\
+                    """
+                        + StrandingJson.CONFIRMATION
+                        + "}}")
                 .answers(
                     """
                     {"type":"object","properties":{"token":{"type":"string"},"role":{"type":"string"},
-                    "uses":{"type":"integer"},"expiry":{"type":"string","format":"date-time"}}}\
-                    """),
+                    "uses":{"type":"integer"},"expiry":{"type":"string","format":"date-time"},\
+                    """
+                        + StrandingJson.STRANDINGS
+                        + "}}"),
             MemberRoutes::invite),
+        new FleetRoute(
+            FleetRoute.post(
+                    "/fleet/change", "fleet_change", "Change the role and labels of a device")
+                .jsonBody(
+                    """
+                    {"type":"object","required":["name"],"properties":{"name":{"type":"string"},
+                    "role":{"type":"string"},"labels":{"type":"object","additionalProperties":{"type":"string"}},
+                    "removeLabels":{"type":"array","items":{"type":"string"}},\
+                    """
+                        + StrandingJson.CONFIRMATION
+                        + "}}")
+                .answers(STRANDINGS),
+            MemberRoutes::change),
+        new FleetRoute(
+            FleetRoute.post(
+                    "/fleet/admit",
+                    "fleet_admit",
+                    "Admit a device that only a revoked hub has certified")
+                .jsonBody(
+                    """
+                    {"type":"object","required":["name"],"properties":{"name":{"type":"string"}}}\
+                    """),
+            MemberRoutes::admit),
+        new FleetRoute(
+            FleetRoute.post("/fleet/join", "fleet_join", "Redeem a new token on a running device")
+                .jsonBody(
+                    """
+                    {"type":"object","required":["token"],"properties":{"token":{"type":"string"}}}\
+                    """),
+            MemberRoutes::join),
         new FleetRoute(
             FleetRoute.post("/fleet/revoke", "fleet_revoke", "Exclude a member permanently")
                 .jsonBody(
                     """
                     {"type":"object","required":["name"],"properties":{"name":{"type":"string"},
-                    "keepCommits":{"type":"boolean"}}}\
-                    """),
+                    "keepCommits":{"type":"boolean"},\
+                    """
+                        + StrandingJson.CONFIRMATION
+                        + "}}")
+                .answers(STRANDINGS),
             MemberRoutes::revoke));
   }
 
   private static Response invite(Fleet fleet, HttpCall call) {
     JsonMembers body = call.bodyJson(INVITATION);
-    var labels = new TreeMap<String, String>();
-    body.get("labels")
-        .properties()
-        .forEach(label -> labels.put(label.getKey(), label.getValue().asText("")));
     Invitation invitation =
         fleet.invite(
             new Invitation.Request(
                 body.text("name"),
                 body.text("role"),
-                labels,
+                labels(body),
                 positive(body, "uses", 1),
-                Duration.ofSeconds(positive(body, "lifetimeSeconds", (int) LIFETIME.toSeconds()))));
+                Duration.ofSeconds(positive(body, "lifetimeSeconds", (int) LIFETIME.toSeconds()))),
+            StrandingJson.confirmation(body));
     var json = new JsonWriter().beginObject().name("token").string(invitation.token());
     json.name("role").string(invitation.role()).name("uses").number(invitation.uses());
     json.name("expiry").string(invitation.expiry().truncatedTo(ChronoUnit.SECONDS).toString());
-    return Response.json(json.endObject());
+    return StrandingJson.finish(json, invitation.strandings());
+  }
+
+  private static Map<String, String> labels(JsonMembers body) {
+    var labels = new TreeMap<String, String>();
+    body.get("labels")
+        .properties()
+        .forEach(label -> labels.put(label.getKey(), label.getValue().asText("")));
+    return labels;
+  }
+
+  private static Response change(Fleet fleet, HttpCall call) {
+    JsonMembers body = call.bodyJson(CHANGE);
+    var change =
+        new MemberChange(
+            body.text("name"),
+            body.text("role"),
+            labels(body),
+            Set.copyOf(body.texts("removeLabels")));
+    return StrandingJson.finish(
+        new JsonWriter().beginObject(), fleet.change(change, StrandingJson.confirmation(body)));
+  }
+
+  private static Response admit(Fleet fleet, HttpCall call) {
+    fleet.admit(call.bodyJson(ADMISSION).text("name"));
+    return Response.empty();
+  }
+
+  private static Response join(Fleet fleet, HttpCall call) {
+    fleet.join(call.bodyJson(JOIN).text("token"));
+    return Response.empty();
   }
 
   private static int positive(JsonMembers body, String name, int initial) {
@@ -88,7 +174,8 @@ final class MemberRoutes {
 
   private static Response revoke(Fleet fleet, HttpCall call) {
     JsonMembers body = call.bodyJson(REVOCATION);
-    fleet.revoke(body.text("name"), body.flag("keepCommits"));
-    return Response.empty();
+    List<Stranding> strandings =
+        fleet.revoke(body.text("name"), body.flag("keepCommits"), StrandingJson.confirmation(body));
+    return StrandingJson.finish(new JsonWriter().beginObject(), strandings);
   }
 }

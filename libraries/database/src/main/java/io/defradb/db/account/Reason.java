@@ -41,7 +41,13 @@ public enum Reason {
       State.LOST,
       "The node has started without the end of its write-ahead log, after a power failure or"
           + " damage. The documents are unknown. Repeat the writes of that moment if they are"
-          + " needed.");
+          + " needed."),
+  REVOKED_BACKLOG(
+      State.LOST,
+      "A member was revoked before it had delivered these changes. Only its folder has them: export them there before you delete it."),
+  REPLACED_DEVICE(
+      State.LOST,
+      "These writes have lost against the history of the device that this one replaces. Write the values again, here or at a hub.");
 
   private final State state;
   private final String remedy;

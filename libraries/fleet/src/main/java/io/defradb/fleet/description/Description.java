@@ -26,6 +26,7 @@ public final class Description {
   private final long number;
   private final Layout layout;
   private final Definitions definitions;
+  private final @Nullable Lineage lineage;
   private final Bytes encoded;
   private final Set<String> collections = new TreeSet<>();
   private final Set<String> roles = new TreeSet<>();
@@ -35,10 +36,21 @@ public final class Description {
 
   /** Creates a description. Throws TOO_LARGE if members could not decode it. */
   public Description(long number, Layout layout, Definitions definitions) {
-    this(number, layout, definitions, DescriptionCodec.encode(number, layout, definitions));
+    this(
+        number,
+        layout,
+        definitions,
+        null,
+        DescriptionCodec.encode(number, layout, definitions, null));
   }
 
-  Description(long number, Layout layout, Definitions definitions, Bytes encoded) {
+  Description(
+      long number,
+      Layout layout,
+      Definitions definitions,
+      @Nullable Lineage lineage,
+      Bytes encoded) {
+    this.lineage = lineage;
     this.number = number;
     this.layout = layout;
     this.definitions = definitions;
@@ -64,6 +76,23 @@ public final class Description {
   /** Returns the number, which counts from 1. */
   public long number() {
     return number;
+  }
+
+  /**
+   * Returns the origin; empty if a hub of a release without lineages has issued the description.
+   */
+  public Optional<Lineage> lineage() {
+    return Optional.ofNullable(lineage);
+  }
+
+  /** Returns the same description with an origin. */
+  public Description with(Lineage origin) {
+    return new Description(
+        number,
+        layout,
+        definitions,
+        origin,
+        DescriptionCodec.encode(number, layout, definitions, origin));
   }
 
   public Layout layout() {

@@ -17,6 +17,7 @@ import io.defradb.schema.json.CollectionVersionCodec;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -26,6 +27,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes descriptions, as {@code docs/formats/fleet-description.md} specifies. */
 final class DescriptionCodec {
@@ -36,9 +38,15 @@ final class DescriptionCodec {
 
   private DescriptionCodec() {}
 
-  static Bytes encode(long number, Layout layout, Definitions definitions) {
+  static Bytes encode(
+      long number, Layout layout, Definitions definitions, @Nullable Lineage lineage) {
     ObjectNode root = JsonNodeFactory.instance.objectNode().put("number", number);
     write(root, layout);
+    if (lineage != null) {
+      ObjectNode origin = root.putObject("lineage").put("hub", lineage.hub());
+      origin.put("applied", lineage.applied().toEpochMilli());
+      put(origin, "ancestors", lineage.ancestors().stream().map(Bytes::toHex).toList());
+    }
     root.put("lastPolicyNumber", definitions.lastPolicyNumber());
     definitions
         .policies()
@@ -162,11 +170,19 @@ final class DescriptionCodec {
                   root.path("views"),
                   it -> new View(text(it, "name"), text(it, "query"), text(it, "sdl"))),
               root.path("lastPolicyNumber").asInt()),
+          root.has("lineage") ? lineage(root.get("lineage")) : null,
           bytes);
     } catch (IOException | IllegalArgumentException e) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "the fleet's description is malformed", e);
     }
+  }
+
+  private static Lineage lineage(JsonNode lineage) {
+    return new Lineage(
+        text(lineage, "hub"),
+        Instant.ofEpochMilli(lineage.required("applied").asLong()),
+        list(lineage.path("ancestors"), it -> Bytes.hex(it.asText())));
   }
 
   private static Layout layout(JsonNode root) {

@@ -3,11 +3,11 @@ package io.defradb.fleet.hub;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Invitation;
+import io.defradb.fleet.Stranding;
 import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.Role;
 import io.defradb.fleet.signed.Certificate;
 import io.defradb.fleet.signed.Charter;
-import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.signed.JoinToken;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.signed.Revocation;
@@ -21,16 +21,17 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
-import io.defradb.multiformats.Sha256;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /** Issues invitations, admits the nodes that redeem them, and revokes members. Thread-safe. */
@@ -70,12 +71,20 @@ public final class Enrolment {
         .forEach(invitation -> invitations.put(invitation.id(), invitation));
   }
 
-  /** Issues an invitation that can be redeemed at this hub, which has the given addresses. */
-  public synchronized Invitation invite(Invitation.Request request, PeerAddresses hub) {
+  /**
+   * Issues an invitation that can be redeemed at this hub, which has the given addresses. If it has
+   * the name of a device, only that device can redeem it, until it is revoked.
+   */
+  public synchronized Invitation invite(
+      Invitation.Request request, PeerAddresses hub, List<Stranding> strandings) {
     FleetState state = records.require();
     String role = request.role().isEmpty() ? Role.DEFAULT : request.role();
     InvitationRules.check(request, role, state);
-    requireFreeName(request.name(), state.self(), ErrorCode.INVALID_ARGUMENT);
+    var roster = new Roster(state, registry);
+    roster.requireFreeName(
+        request.name(),
+        roster.activeDevice(request.name()).map(Member::peer).orElse(state.self()),
+        ErrorCode.INVALID_ARGUMENT);
     if (role.equals(Hub.ROLE)) {
       rootKey.require();
     }
@@ -91,15 +100,17 @@ public final class Enrolment {
         Instant.ofEpochSecond(clock.instant().plus(request.lifetime()).getEpochSecond());
     var invitation =
         new StoredInvitation(
-            StoredInvitation.idOf(token.secret()),
+            JoinToken.idOf(token.secret()),
             request.name(),
             role,
             request.labels(),
             request.uses(),
+            request.uses(),
+            clock.millis(),
             expiry);
     store.write(List.of(invitation.toChange()));
     invitations.put(invitation.id(), invitation);
-    return new Invitation(token.text(), role, request.uses(), expiry);
+    return new Invitation(token.text(), role, request.uses(), expiry, strandings);
   }
 
   private void removeExpired() {
@@ -118,12 +129,15 @@ public final class Enrolment {
 
   /**
    * Makes a peer a member: a device in the registry, or a hub in the charter. A peer may repeat its
-   * request, because the response can be lost. Throws {@code FORBIDDEN}.
+   * request, because the response can be lost. A device that was a member before gets the role and
+   * labels of the invitation. Throws {@code FORBIDDEN}.
+   *
+   * @param hasCertificate whether the peer has been a member, even if this hub does not know it
    */
-  public synchronized void redeem(PeerId peer, JoinRequest request) {
+  public synchronized void redeem(PeerId peer, JoinRequest request, boolean hasCertificate) {
     FleetState state = records.require();
     String did = request.did(state.charter().fleetId(), peer);
-    Bytes id = StoredInvitation.idOf(request.secret());
+    Bytes id = JoinToken.idOf(request.secret());
     Optional<RegisteredDevice> known = registry.find(peer);
     if (state.charter().hub(peer).filter(hub -> hub.did().equals(did)).isPresent()
         || known
@@ -132,17 +146,30 @@ public final class Enrolment {
       return;
     }
     StoredInvitation invitation = usable(id);
-    String name = invitation.name().isEmpty() ? derivedName(invitation, peer) : invitation.name();
-    requireFreeName(name, peer, ErrorCode.FORBIDDEN);
-    requireOwnIdentity(state, peer, did);
+    if (known.filter(device -> isChangedAfter(device, invitation)).isPresent()) {
+      throw rejection("the member was changed after this token was made");
+    }
+    String name =
+        invitation.name().isEmpty()
+            ? known.map(device -> device.member().name()).orElse(derivedName(invitation, peer))
+            : invitation.name();
+    var roster = new Roster(state, registry);
+    roster.requireFreeName(name, peer, ErrorCode.FORBIDDEN);
+    roster.requireOwnIdentity(peer, did);
     StoredInvitation used = invitation.used();
     if (invitation.role().equals(Hub.ROLE)) {
       addHub(new Charter.CharterHub(name, peer, did, request.addresses()));
       store.write(List.of(used.toChange()));
     } else {
       var member = new Member(name, peer, did, invitation.role(), invitation.labels());
-      long serial = known.map(device -> device.certificate().serial()).orElse(0L) + 1;
-      registry.enrol(Certificate.issue(member, serial, clock.instant()), id, used.toChange());
+      if (known.isPresent() || hasCertificate) {
+        var assignments = new Assignments(records, registry, clock);
+        Certificate next = assignments.next(member, id);
+        registry.enrol(next, used.toChange());
+        assignments.publish(next);
+      } else {
+        registry.enrol(Certificate.issue(member, 1, id, clock.instant()), used.toChange());
+      }
     }
     invitations.put(id, used);
     LOG.atInfo()
@@ -150,6 +177,42 @@ public final class Enrolment {
         .addKeyValue("Role", invitation.role())
         .addKeyValue("Peer", peer)
         .log("A member has joined the fleet");
+  }
+
+  /** Returns whether a token would undo a change. */
+  private boolean isChangedAfter(RegisteredDevice device, StoredInvitation invitation) {
+    return records.require().assignments().find(device.member().peer()).isPresent()
+        && device.certificate().serial() > invitation.issuedMillis()
+        && !(invitation.role().equals(device.member().role())
+            && invitation.labels().equals(device.member().labels()));
+  }
+
+  /**
+   * Returns a sentence for each token that has admitted more devices than it may. This happens if a
+   * hub was restored from a backup in which the token was unused.
+   */
+  public synchronized List<String> problems() {
+    FleetState state = records.require();
+    return registry.all().stream()
+        .filter(
+            device ->
+                invitations.containsKey(device.invitation())
+                    && !state.isRevoked(device.member().peer()))
+        .collect(
+            Collectors.groupingBy(
+                RegisteredDevice::invitation,
+                TreeMap::new,
+                Collectors.mapping(device -> device.member().name(), Collectors.toList())))
+        .entrySet()
+        .stream()
+        .filter(
+            it ->
+                it.getValue().size() > Objects.requireNonNull(invitations.get(it.getKey())).uses())
+        .map(
+            it ->
+                "a token was used again after a restore of this hub; revoke the devices that it should not have admitted: "
+                    + it.getValue().stream().sorted().collect(Collectors.joining(", ")))
+        .toList();
   }
 
   private StoredInvitation usable(Bytes id) {
@@ -160,7 +223,11 @@ public final class Enrolment {
     if (!clock.instant().isBefore(invitation.expiry())) {
       throw rejection("the token has expired").with("Expiry", invitation.expiry());
     }
-    if (invitation.usesLeft() <= 0) {
+    // The certificates of devices name their invitations, so they show the uses that a restore has
+    // lost.
+    if (invitation.usesLeft() <= 0
+        || registry.all().stream().filter(device -> device.invitation().equals(id)).count()
+            >= invitation.uses()) {
       throw rejection("the token has been used up");
     }
     return invitation;
@@ -195,32 +262,29 @@ public final class Enrolment {
         });
   }
 
-  private void requireFreeName(String name, PeerId peer, ErrorCode code) {
-    FleetState state = records.require();
-    if (state.charter().hubs().stream().anyMatch(hub -> hub.name().equals(name))
-        || new Roster(state, registry)
-            .members().stream()
-                .filter(member -> !state.isRevoked(member.peer()) && !member.peer().equals(peer))
-                .anyMatch(member -> member.name().equals(name))) {
-      throw new DefraException(code, "another member has this name; revoke it first", "Name", name);
-    }
+  /** Gives a device its role and labels, see {@link Assignments#changed}. */
+  public synchronized void assign(Member device) {
+    new Assignments(records, registry, clock).assign(device);
+    LOG.atInfo()
+        .addKeyValue("Name", device.name())
+        .addKeyValue("Role", device.role())
+        .addKeyValue("Labels", device.labels())
+        .log("Assigned a role and labels to a member");
   }
 
-  private void requireOwnIdentity(FleetState state, PeerId peer, String did) {
-    if (!did.isEmpty()
-        && (state.revocations().containsSigner(did)
-            || new Roster(state, registry)
-                .members().stream()
-                    .anyMatch(member -> member.did().equals(did) && !member.peer().equals(peer)))) {
-      throw rejection(
-          "another member has or had this node's identity; a copied node needs a new keyring");
-    }
+  /** Registers a device that this hub does not know. Throws if it does not fit into the fleet. */
+  public synchronized void admit(Member device) {
+    FleetState state = records.require();
+    var roster = new Roster(state, registry);
+    InvitationRules.check(device, state);
+    roster.requireFreeName(device.name(), device.peer(), ErrorCode.INVALID_ARGUMENT);
+    roster.requireOwnIdentity(device.peer(), device.did());
+    assign(device);
   }
 
-  /** Revokes the member with a name or peer ID. For a hub, this needs the fleet's key. */
-  public synchronized void revoke(String name, boolean keepsCommits) {
+  /** Throws if a member cannot be revoked. For a hub, this needs the fleet's key. */
+  public void requireRevocable(Member member, boolean keepsCommits) {
     FleetState state = records.require();
-    Member member = new Roster(state, registry).require(name);
     if (member.peer().equals(state.self())) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "a hub cannot revoke itself; revoke it at another hub");
@@ -229,7 +293,7 @@ public final class Enrolment {
       throw new DefraException(
           ErrorCode.TOO_LARGE, "the fleet has too many revocations", "Max", Revocations.COUNT_MAX);
     }
-    var revocation = new Revocation(member.peer(), member.did(), keepsCommits);
+
     if (state.isRevoked(member.peer())
         && !keepsCommits
         && !state.revocations().isNew(new Revocation(member.peer(), member.did(), true))) {
@@ -239,11 +303,18 @@ public final class Enrolment {
     if (state.isHub(member.peer())) {
       rootKey.require();
     }
+  }
+
+  /** Revokes a member, see {@link #requireRevocable}. */
+  public synchronized void revoke(Member member, boolean keepsCommits) {
+    requireRevocable(member, keepsCommits);
+    FleetState state = records.require();
+    var revocation = new Revocation(member.peer(), member.did(), keepsCommits);
     // A hub's revocation has no effect until the charter changes, so a crash in between is
     // harmless.
     SignedRecord record =
         records.sign(SignedRecord.Kind.REVOCATION, state.charter().fleetId(), revocation.encode());
-    records.merge(new RecordBatch(null, null, null, List.of(record)));
+    records.merge(RecordBatch.ofRevocation(null, record));
     if (state.isHub(member.peer())) {
       rootKey.changeHubs(
           hubs -> hubs.stream().filter(hub -> !hub.peer().equals(member.peer())).toList());
@@ -252,49 +323,5 @@ public final class Enrolment {
         .addKeyValue("Name", member.name())
         .addKeyValue("Peer", member.peer())
         .log("Revoked a member of the fleet");
-  }
-
-  /**
-   * An invitation as the issuing hub stores it.
-   *
-   * @param id the hash of the secret
-   * @param name empty = derived for each member
-   */
-  private record StoredInvitation(
-      Bytes id,
-      String name,
-      String role,
-      Map<String, String> labels,
-      long usesLeft,
-      Instant expiry) {
-    static Bytes idOf(Bytes secret) {
-      return Bytes.wrap(Sha256.hash(secret.unsafeArray()));
-    }
-
-    static StoredInvitation of(Fields fields) {
-      return new StoredInvitation(
-          fields.bytes("id"),
-          fields.text("name"),
-          fields.text("role"),
-          Member.labelsOf(fields.fields("labels")),
-          fields.number("usesLeft"),
-          fields.time("expiry"));
-    }
-
-    StoredInvitation used() {
-      return new StoredInvitation(id, name, role, labels, usesLeft - 1, expiry);
-    }
-
-    FleetStore.Change toChange() {
-      Fields fields =
-          new Fields()
-              .put("id", id)
-              .put("name", name)
-              .put("role", role)
-              .put("labels", Member.toFields(labels))
-              .put("usesLeft", usesLeft)
-              .put("expiry", expiry);
-      return new FleetStore.Change(FleetStore.Table.INVITATION, id, fields);
-    }
   }
 }

@@ -5,6 +5,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Invitation;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Hub;
+import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.text.ControlCharacters;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Checks the request for an invitation against the fleet's description. */
-final class InvitationRules {
+public final class InvitationRules {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
   private static final int LABELS_MAX = 16;
   private static final int VALUE_LENGTH_MAX = 128;
@@ -47,15 +48,29 @@ final class InvitationRules {
       require(request.labels().isEmpty(), "a hub has no labels; the description names its group");
       return;
     }
-    require(
-        description.roles().contains(role),
-        "the description has no such role; it has " + new TreeSet<>(description.roles()));
-    require(
-        state.describedHub(request.name()).isEmpty(), "the description gives this name to a hub");
-    List<String> problems = description.problems(role, request.labels());
+    List<String> problems = deviceProblems(request.name(), role, request.labels(), state);
     require(
         problems.isEmpty(),
         String.join(" ", problems) + " Give the invitation its labels by --label NAME=VALUE.");
+  }
+
+  /** Throws {@code INVALID_ARGUMENT} unless a device could work with its name, role and labels. */
+  static void check(Member device, FleetState state) {
+    checkLabels(device.labels());
+
+    require(!device.role().equals(Hub.ROLE), "a device cannot become a hub");
+    List<String> problems = deviceProblems(device.name(), device.role(), device.labels(), state);
+    require(problems.isEmpty(), String.join(" ", problems));
+  }
+
+  private static List<String> deviceProblems(
+      String name, String role, Map<String, String> labels, FleetState state) {
+    Description description = state.description().orElseThrow();
+    require(
+        description.roles().contains(role),
+        "the description has no such role; it has " + new TreeSet<>(description.roles()));
+    require(state.describedHub(name).isEmpty(), "the description gives this name to a hub");
+    return description.problems(role, labels);
   }
 
   private static void checkLabels(Map<String, String> labels) {
@@ -77,5 +92,17 @@ final class InvitationRules {
     if (!isValid) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, text);
     }
+  }
+
+  /** Returns whether the name, role and labels of a member are within the limits. */
+  public static boolean isWellFormed(Member member) {
+    return NAME.matcher(member.name()).matches()
+        && NAME.matcher(member.role()).matches()
+        && member.labels().size() <= LABELS_MAX
+        && member.labels().entrySet().stream()
+            .allMatch(
+                it ->
+                    NAME.matcher(it.getKey()).matches()
+                        && it.getValue().length() <= VALUE_LENGTH_MAX);
   }
 }

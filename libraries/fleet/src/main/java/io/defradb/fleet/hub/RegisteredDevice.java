@@ -64,13 +64,15 @@ public record RegisteredDevice(
     }
   }
 
-  private static final Comparator<Certificate> CERTIFICATES =
-      Comparator.comparingLong(Certificate::serial).thenComparing(Certificate::issued);
-
   private static final Comparator<Contact> CONTACTS =
       Comparator.comparingLong(Contact::count)
           .thenComparing(Contact::time)
           .thenComparing(Contact::hub);
+
+  /** Returns the record of a device without a contact. */
+  public static RegisteredDevice of(Certificate certificate) {
+    return new RegisteredDevice(certificate, certificate.invitation(), null);
+  }
 
   public Member member() {
     return certificate.member();
@@ -79,8 +81,12 @@ public record RegisteredDevice(
   /** Returns the newer of each part of two records of a device. */
   RegisteredDevice merge(RegisteredDevice other) {
     long serials = other.certificate.serial() - certificate.serial();
+    boolean isNewer =
+        other.certificate.supersedes(certificate)
+            || (!certificate.supersedes(other.certificate)
+                && other.certificate.issued().isAfter(certificate.issued()));
     return new RegisteredDevice(
-        CERTIFICATES.compare(other.certificate, certificate) > 0 ? other.certificate : certificate,
+        isNewer ? other.certificate : certificate,
         serials > 0 || (serials == 0 && invitation.isEmpty()) ? other.invitation : invitation,
         Contact.newer(contact, other.contact));
   }

@@ -7,7 +7,6 @@ import io.defradb.fleet.signed.Certificate;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetStore;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -115,12 +114,12 @@ public final class Registry {
   }
 
   /** Stores a new device atomically with the use of its invitation. */
-  synchronized void enrol(Certificate certificate, Bytes invitation, FleetStore.Change use) {
+  synchronized void enrol(Certificate certificate, FleetStore.Change use) {
     if (devices.size() >= MEMBERS_MAX) {
       throw new DefraException(
           ErrorCode.FORBIDDEN, "the fleet has too many members", "Max", MEMBERS_MAX);
     }
-    RegisteredDevice device = merged(new RegisteredDevice(certificate, invitation, null));
+    RegisteredDevice device = merged(RegisteredDevice.of(certificate));
     store.write(List.of(change(device), use));
     certified.add(new Certified(device.member(), find(device.member().peer()).isEmpty()));
     publish(device);

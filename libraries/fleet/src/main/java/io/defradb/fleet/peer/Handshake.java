@@ -14,6 +14,7 @@ import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.text.ControlCharacters;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The two sides of the protocol by which the ends of a new connection show their certificates. The
@@ -23,6 +24,7 @@ import io.defradb.text.ControlCharacters;
 record Handshake(Membership membership, Enrolment enrolment, long instance) {
   private static final int REASON_LENGTH_MAX = 300;
 
+  /** Returns a hello. A revoked member adds its revocation, which a restored hub may have lost. */
   Fields hello(FleetState state) {
     Signed<Certificate> certificate = state.certificate();
     return Inventory.of(state)
@@ -30,7 +32,21 @@ record Handshake(Membership membership, Enrolment enrolment, long instance) {
         .put("fleet", state.charter().fleetId())
         .put("instance", instance)
         .put("charter", state.signedCharter().record().toFields())
-        .put("certificate", certificate == null ? null : certificate.record().toFields());
+        .put("certificate", certificate == null ? null : certificate.record().toFields())
+        .put("revocation", revocation(state, state.self()));
+  }
+
+  private static @Nullable Fields revocation(FleetState state, PeerId peer) {
+    return state.revocations().records().find(peer).map(it -> it.record().toFields()).orElse(null);
+  }
+
+  private void mergeRevocation(Fields message) {
+    membership
+        .records()
+        .merge(
+            RecordBatch.ofRevocation(
+                message.optional("charter", SignedRecord::of),
+                message.optional("revocation", SignedRecord::of)));
   }
 
   Fields joinHello(JoinToken token, JoinRequest request) {
@@ -47,10 +63,11 @@ record Handshake(Membership membership, Enrolment enrolment, long instance) {
     if (!hello.bytes("fleet").equals(membership.records().require().charter().fleetId())) {
       throw Membership.rejection("the two nodes belong to different fleets");
     }
-    membership.records().merge(RecordBatch.ofCharter(hello.optional("charter", SignedRecord::of)));
+    mergeRevocation(hello);
     FleetState before = membership.records().require();
     if (hello.has("join") && before.isHub() && !before.isRevoked(peer)) {
-      enrolment.redeem(peer, JoinRequest.of(hello.fields("join")));
+      membership.register(peer, hello.optional("certificate", SignedRecord::of));
+      enrolment.redeem(peer, JoinRequest.of(hello.fields("join")), hello.has("certificate"));
     }
     FleetState state = membership.records().require();
     SignedRecord renewed = membership.renew(open(connection, hello, Inventory.of(state)));
@@ -60,6 +77,10 @@ record Handshake(Membership membership, Enrolment enrolment, long instance) {
   /** Returns the response to a rejected hello. A revoked hub gets the charter, and steps down. */
   Fields rejection(PeerId peer, DefraException cause) {
     var response = new Fields().put("rejection", cause.getMessage());
+    membership
+        .records()
+        .state()
+        .ifPresent(state -> response.put("revocation", revocation(state, peer)));
     membership
         .records()
         .state()
@@ -73,9 +94,8 @@ record Handshake(Membership membership, Enrolment enrolment, long instance) {
   void accept(Connection connection, Fields hello, Fields response) {
     Bytes fleetId = hello.bytes("fleet");
     if (response.has("rejection")) {
-      if (response.has("charter") && membership.records().state().isPresent()) {
-        SignedRecord charter = response.optional("charter", SignedRecord::of);
-        membership.records().merge(RecordBatch.ofCharter(charter));
+      if (membership.records().state().isPresent()) {
+        mergeRevocation(response);
       }
       String reason = ControlCharacters.escape(response.text("rejection"));
       throw new RejectedException(

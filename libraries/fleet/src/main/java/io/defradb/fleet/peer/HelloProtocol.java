@@ -68,9 +68,13 @@ public final class HelloProtocol
   private final Map<Connection, CompletableFuture<Void>> expected = new ConcurrentHashMap<>();
 
   private volatile @Nullable Join join;
+  private volatile @Nullable Offer offer;
   private volatile @Nullable RejectedException rejection;
 
   private record Join(JoinToken token, @Nullable Identity identity) {}
+
+  /** The token of a node that is a member already, and the result of redeeming it. */
+  private record Offer(Join join, CompletableFuture<Void> verdict) {}
 
   /** The only hello of an inbound connection. It is admitted unless {@code rejection} is set. */
   record Attempt(
@@ -99,6 +103,18 @@ public final class HelloProtocol
     join = new Join(token, identity);
   }
 
+  /**
+   * Redeems a member's token on the next connection to its hub. The member keeps its certificate
+   * until then, and also if the hub rejects the token.
+   *
+   * @return fails with a {@link RejectedException} if the hub rejects the token
+   */
+  public CompletableFuture<Void> offer(JoinToken token, @Nullable Identity identity) {
+    var next = new Offer(new Join(token, identity), new CompletableFuture<>());
+    offer = next;
+    return next.verdict;
+  }
+
   /** Returns why a hub has rejected this node, unless a hub has admitted it since. */
   public Optional<RejectedException> rejection() {
     return Optional.ofNullable(rejection);
@@ -125,16 +141,35 @@ public final class HelloProtocol
     if (!connection.isOutbound()) {
       return expect(connection);
     }
-    return state.isRevoked(peer)
-        ? reject(connection, Membership.REVOKED)
+    if (state.isRevoked(peer)) {
+      return reject(connection, Membership.REVOKED);
+    }
+    Offer open = offer;
+    return open != null && !open.verdict.isDone() && peer.equals(open.join.token.hub().id())
+        ? redeem(connection, state, open)
         : dial(connection, () -> handshake.hello(state));
   }
 
+  private CompletionStage<Void> redeem(Connection connection, FleetState state, Offer open) {
+    return dial(
+            connection, () -> handshake.hello(state).put("join", joinRequest(open.join).toFields()))
+        .whenComplete(
+            (admitted, failure) -> {
+              if (failure == null) {
+                open.verdict.complete(null);
+              } else if (Causes.of(failure) instanceof RejectedException reason) {
+                open.verdict.completeExceptionally(reason);
+              }
+            });
+  }
+
   private Fields joinHello(Join pending) {
+    return handshake.joinHello(pending.token, joinRequest(pending));
+  }
+
+  private JoinRequest joinRequest(Join pending) {
     Host host = membership.host();
-    return handshake.joinHello(
-        pending.token,
-        JoinRequest.create(pending.token, host.id(), pending.identity, host.addresses()));
+    return JoinRequest.create(pending.token, host.id(), pending.identity, host.addresses());
   }
 
   private CompletionStage<Void> reject(Connection connection, String reason) {
@@ -312,6 +347,9 @@ public final class HelloProtocol
               .of(connection)
               .orElseThrow(() -> Membership.rejection("the peer is not a member of the fleet"));
       membership.require(state, peer, session.certificate);
+      if (membership.isChanged(state, session)) {
+        connection.close();
+      }
     } catch (DefraException reason) {
       count(connection, reason.getMessage());
       connection.close();

@@ -12,10 +12,17 @@ import io.defradb.multiformats.Bytes;
  * @param charter the fingerprint of the charter
  * @param description the fingerprint of the description; empty if there is none
  * @param revocations the digest of the revocations
+ * @param assignments the digest of the assignments; empty if there are none
  */
-record Inventory(Bytes charter, long descriptionNumber, Bytes description, Bytes revocations) {
+record Inventory(
+    Bytes charter,
+    long descriptionNumber,
+    Bytes description,
+    Bytes revocations,
+    Bytes assignments) {
   /** Lacks everything. */
-  static final Inventory EMPTY = new Inventory(Bytes.EMPTY, 0, Bytes.EMPTY, Bytes.EMPTY);
+  static final Inventory EMPTY =
+      new Inventory(Bytes.EMPTY, 0, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);
 
   static Inventory of(FleetState state) {
     Signed<Description> description = state.signedDescription();
@@ -23,12 +30,17 @@ record Inventory(Bytes charter, long descriptionNumber, Bytes description, Bytes
         state.signedCharter().fingerprint(),
         state.descriptionNumber(),
         description == null ? Bytes.EMPTY : description.fingerprint(),
-        state.revocations().digest());
+        state.revocations().records().digest(),
+        state.assignments().all().isEmpty() ? Bytes.EMPTY : state.assignments().digest());
   }
 
   static Inventory read(Fields message) {
     return new Inventory(
-        message.bytes("c"), message.number("n"), message.bytes("d"), message.bytes("r"));
+        message.bytes("c"),
+        message.number("n"),
+        message.bytes("d"),
+        message.bytes("r"),
+        message.has("g") ? message.bytes("g") : Bytes.EMPTY);
   }
 
   Fields addTo(Fields message) {
@@ -36,7 +48,8 @@ record Inventory(Bytes charter, long descriptionNumber, Bytes description, Bytes
         .put("c", charter)
         .put("n", descriptionNumber)
         .put("d", description)
-        .put("r", revocations);
+        .put("r", revocations)
+        .put("g", assignments.isEmpty() ? null : assignments);
   }
 
   boolean hasNewerDescriptionThan(Inventory other) {
@@ -49,6 +62,11 @@ record Inventory(Bytes charter, long descriptionNumber, Bytes description, Bytes
   boolean mayOffer(Inventory other) {
     return hasNewerDescriptionThan(other)
         || !charter.equals(other.charter)
-        || !revocations.equals(other.revocations);
+        || !revocations.equals(other.revocations)
+        || mayOfferAssignments(other);
+  }
+
+  boolean mayOfferAssignments(Inventory other) {
+    return !assignments.isEmpty() && !assignments.equals(other.assignments);
   }
 }

@@ -3,6 +3,8 @@ package io.defradb.fleet.peer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.hub.Assignments;
+import io.defradb.fleet.hub.InvitationRules;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.rights.MemberDirectory;
@@ -15,7 +17,6 @@ import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.replication.protocol.identity.ClonedPeers;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -39,8 +40,13 @@ public record Membership(
     Registry registry,
     MemberDirectory directory,
     ClonedPeers clones,
-    Sessions sessions) {
+    Sessions sessions,
+    RejectedDevices rejected) {
   static final String REVOKED = "the member has been revoked";
+
+  public Assignments assignments() {
+    return new Assignments(records, registry, clock);
+  }
 
   /** Returns this node's name; empty if it is not a member. */
   String name() {
@@ -64,6 +70,13 @@ public record Membership(
     return found;
   }
 
+  /** On a hub, returns the last contact with a device or another hub. */
+  public Optional<RegisteredDevice.Contact> contact(FleetState state, PeerId peer) {
+    return state.isHub(peer)
+        ? sessions.hubContact(peer)
+        : registry.find(peer).map(RegisteredDevice::contact);
+  }
+
   /** On a hub, records that a member has sent a message or has disconnected. */
   void recordContact(PeerId peer, @Nullable MemberReport report) {
     FleetState state = records.require();
@@ -84,17 +97,33 @@ public record Membership(
     Signed<Certificate> current = session.certificate;
     if (current != null
         && state.isHub(current.record().issuer())
-        && current.value().serial() >= device.certificate().serial()
+        && !device.certificate().supersedes(current.value())
         && !current.value().needsRenewal(clock.instant())) {
       return null;
     }
-    var next = Certificate.issue(device.member(), device.certificate().serial(), clock.instant());
+    var next =
+        Certificate.issue(
+            device.member(), device.certificate().serial(), device.invitation(), clock.instant());
     SignedRecord record =
         records.sign(
             SignedRecord.Kind.CERTIFICATE, state.charter().fleetId(), next.toFields().encode());
-    registry.merge(List.of(new RegisteredDevice(next, device.invitation(), null)));
+    registry.merge(List.of(RegisteredDevice.of(next)));
     session.certificate = Signed.decode(record, Certificate::decode);
     return record;
+  }
+
+  /**
+   * Returns whether this hub has changed a session's device since it showed its certificate. The
+   * device gets its new certificate when it connects again.
+   */
+  boolean isChanged(FleetState state, Session session) {
+    Signed<Certificate> shown = session.certificate;
+    return state.isHub()
+        && shown != null
+        && registry
+            .find(session.peer())
+            .filter(device -> device.certificate().supersedes(shown.value()))
+            .isPresent();
   }
 
   /**
@@ -103,6 +132,20 @@ public record Membership(
    * @param shown {@code null} = none
    */
   @Nullable Signed<Certificate> verify(PeerId peer, @Nullable SignedRecord shown) {
+    FleetState state = records.require();
+    Signed<Certificate> certificate = register(peer, shown);
+    if (certificate == null && shown != null) {
+      rejectIfFromRevokedHub(state, peer, shown);
+    }
+    require(state, peer, certificate);
+    if (certificate != null && !state.isHub()) {
+      directory.addNeighbour(certificate.value().member());
+    }
+    return certificate;
+  }
+
+  /** Returns a peer's certificate if a hub has signed it. A hub then registers the device. */
+  @Nullable Signed<Certificate> register(PeerId peer, @Nullable SignedRecord shown) {
     FleetState state = records.require();
     Signed<Certificate> certificate =
         shown != null && state.charter().isSignedByHub(shown, SignedRecord.Kind.CERTIFICATE)
@@ -113,14 +156,25 @@ public record Membership(
     }
     if (certificate != null && state.isHub()) {
       // The issuer may have failed before it could report the device to this hub.
-      var device = new RegisteredDevice(certificate.value(), Bytes.EMPTY, null);
-      registry.merge(List.of(device));
-    }
-    require(state, peer, certificate);
-    if (certificate != null && !state.isHub()) {
-      directory.addNeighbour(certificate.value().member());
+      registry.merge(List.of(RegisteredDevice.of(certificate.value())));
     }
     return certificate;
+  }
+
+  private void rejectIfFromRevokedHub(FleetState state, PeerId peer, SignedRecord shown) {
+    if (state.isHub()
+        && !state.isRevoked(peer)
+        && registry.find(peer).isEmpty()
+        && state.isRevoked(shown.issuer())
+        && registry.find(shown.issuer()).isEmpty()
+        && shown.isSigned(SignedRecord.Kind.CERTIFICATE, state.charter().fleetId())) {
+      Member claimed = Certificate.decode(shown.payload()).member();
+      if (claimed.peer().equals(peer) && InvitationRules.isWellFormed(claimed)) {
+        rejected.add(claimed, clock.instant());
+        throw rejection(
+            "a revoked hub has signed the certificate; run `defradb fleet admit` at a hub, or use a new token");
+      }
+    }
   }
 
   /**
@@ -139,6 +193,13 @@ public record Membership(
     }
     if (state.isHub() || certificate == null || !state.isHub(certificate.record().issuer())) {
       throw rejection("the peer is not a member of the fleet");
+    }
+    if (state
+        .assignments()
+        .find(peer)
+        .filter(it -> it.value().supersedes(certificate.value()))
+        .isPresent()) {
+      throw rejection("the member's role or labels have changed; a hub renews its certificate");
     }
     Instant expiry = certificate.value().expiry();
     if (!now(state).isBefore(expiry)) {

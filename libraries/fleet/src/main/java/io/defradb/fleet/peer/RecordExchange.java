@@ -49,6 +49,8 @@ public final class RecordExchange
 
   private final FairShareLimiter<PeerId> unsent = new FairShareLimiter<>(UNSENT_KILOBYTES_MAX, 8);
 
+  private volatile Runnable onReportRequest = () -> {};
+
   public RecordExchange(Membership membership, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.membership = membership;
@@ -72,6 +74,21 @@ public final class RecordExchange
       session.queue(report);
       update(session);
     }
+  }
+
+  /** Asks a member to send a report now, and returns whether it is connected to this hub. */
+  public boolean requestReport(PeerId member) {
+    List<Session> sessions = membership.sessions().of(member);
+    for (Session session : sessions) {
+      session.needReport();
+      task(session).requestUrgently(Duration.ZERO);
+    }
+    return !sessions.isEmpty();
+  }
+
+  /** Sets the listener that is called when a hub asks for a report. It must not block. */
+  public void onReportRequest(Runnable listener) {
+    onReportRequest = listener;
   }
 
   /**
@@ -157,6 +174,10 @@ public final class RecordExchange
     return CompletableFuture.supplyAsync(
         () -> {
           Bytes response = messages.respond(session, request).encode();
+          if (request.isSet("wantsReport")
+              && membership.records().require().isHub(session.peer())) {
+            onReportRequest.run();
+          }
           if (!unsent.tryAcquire(session.peer(), kilobytes(response))) {
             throw new DefraException(ErrorCode.BUSY, "too many responses wait for slow peers");
           }

@@ -9,13 +9,12 @@ import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.signed.Signed;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.RecordBatch;
-import io.defradb.multiformats.Bytes;
 import java.util.List;
 import java.util.Optional;
 
 /** Creates and applies the messages of {@link RecordExchange}. Applying a message blocks. */
 record RecordMessages(Membership membership) {
-  private static final int REVOCATIONS_MAX = 2000;
+  private static final int RECORDS_MAX = 2000;
   private static final int DEVICES_MAX = 200;
 
   /** Returns the version of the registry if it is shared with a session's peer, or else 0. */
@@ -36,7 +35,13 @@ record RecordMessages(Membership membership) {
         .addTo(new Fields())
         .put("v", request.version())
         .put("a", request.after())
-        .put("known", needsRevocations ? state.revocations().fingerprints() : null)
+        .put("known", needsRevocations ? state.revocations().records().fingerprints() : null)
+        .put(
+            "assigned",
+            pulled != null && pulled.mayOfferAssignments(request.own())
+                ? state.assignments().fingerprints()
+                : null)
+        .put("wantsReport", request.wantsReport() ? true : null)
         .put("report", request.report() == null ? null : ReportCodec.encode(request.report()));
   }
 
@@ -57,7 +62,10 @@ record RecordMessages(Membership membership) {
                 ? description.record()
                 : null,
             request.has("known")
-                ? state.revocations().missingFrom(request.bytes("known"), REVOCATIONS_MAX)
+                ? state.revocations().records().missingFrom(request.bytes("known"), RECORDS_MAX)
+                : List.of(),
+            request.has("assigned")
+                ? state.assignments().missingFrom(request.bytes("assigned"), RECORDS_MAX)
                 : List.of());
     long version = registryVersion(state, session);
     Fields response = own.addTo(batch.toFields()).put("v", version);
@@ -79,8 +87,11 @@ record RecordMessages(Membership membership) {
 
   void accept(Session session, Session.Request request, Fields response) {
     RecordBatch batch = RecordBatch.of(response);
-    Bytes revocations = membership.records().require().revocations().digest();
+    Inventory before = Inventory.of(membership.records().require());
     membership.records().merge(batch);
+    if (!batch.assignments().isEmpty()) {
+      membership.assignments().register();
+    }
     FleetState state = membership.records().require();
     boolean hasDevices = areHubs(state, session) && response.has("a");
     if (hasDevices) {
@@ -95,8 +106,8 @@ record RecordMessages(Membership membership) {
         hasDevices ? response.number("v") : 0,
         membership.clock().instant());
     boolean hasMore =
-        batch.revocations().size() == REVOCATIONS_MAX
-            && !state.revocations().digest().equals(revocations);
+        Math.max(batch.revocations().size(), batch.assignments().size()) == RECORDS_MAX
+            && !Inventory.of(state).equals(before);
     session.succeed(request, !hasMore, hasDevices ? response.number("a") : request.after());
   }
 

@@ -33,6 +33,7 @@ final class Session {
   private long toldVersion;
   private long pulledVersion;
   private @Nullable MemberReport unsent;
+  private boolean wantsReport;
   private long requestsBegun;
   private long requestsNeeded;
   private long lastSuccessful;
@@ -50,7 +51,8 @@ final class Session {
       long version,
       @Nullable Inventory pulled,
       long after,
-      @Nullable MemberReport report) {}
+      @Nullable MemberReport report,
+      boolean wantsReport) {}
 
   Session(Connection connection, long instance, Inventory remote, Inventory told, Instant now) {
     this.connection = connection;
@@ -84,6 +86,12 @@ final class Session {
 
   synchronized void queue(MemberReport report) {
     unsent = report;
+  }
+
+  /** Makes the next request ask the peer to send a report. */
+  synchronized void needReport() {
+    wantsReport = true;
+    needRequest();
   }
 
   /** Makes another request necessary, and returns its number. */
@@ -121,7 +129,10 @@ final class Session {
 
   synchronized Request begin(Inventory own, long version) {
     requestsBegun++;
-    return new Request(own, version, pulls(own) ? remote : null, pulledVersion, unsent);
+    var request =
+        new Request(own, version, pulls(own) ? remote : null, pulledVersion, unsent, wantsReport);
+    wantsReport = false;
+    return request;
   }
 
   /**

@@ -100,7 +100,7 @@ final class DescriptionFollower {
     if (description != null
         && (isRetryDue
             || !description.fingerprint().equals(attempted)
-            || hasOtherKeepers(state, description.value()))) {
+            || hasOtherRetention(state, description.value()))) {
       attempted = description.fingerprint();
       attempt(description.value(), state);
     }
@@ -110,11 +110,13 @@ final class DescriptionFollower {
     }
   }
 
-  private boolean hasOtherKeepers(FleetState state, Description description) {
+  /** Returns whether the keepers have changed, or the role and labels that select the rules. */
+  private boolean hasOtherRetention(FleetState state, Description description) {
     FleetState before = followed;
     return before != null
         && !description.layout().retention().isEmpty()
-        && !before.charter().hubs().equals(state.charter().hubs());
+        && !(before.charter().hubs().equals(state.charter().hubs())
+            && before.member().equals(state.member()));
   }
 
   private void attempt(Description description, FleetState state) {

@@ -44,7 +44,9 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   final HistoryRecorder histories;
   final Flows flows;
   final DescriptionFollower follower;
+  final Displacements displacements;
   final HelloProtocol hello;
+  final Rejoining rejoining;
   final RecordExchange exchange;
   final Reporter reporter;
   private final LinkServices links;
@@ -79,13 +81,30 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     follower = new DescriptionFollower(records, store, links, flows, rollout);
     hello = new HelloProtocol(membership, enrolment, links.random().nextLong());
     exchange = new RecordExchange(membership, links.scheduler());
-    reporter = new Reporter(membership, links, node, flows, follower, exchange);
+    displacements = new Displacements(records, store, rollout);
+    rejoining = new Rejoining(membership, store, hello, node.identity(), links.scheduler());
+    reporter =
+        new Reporter(
+            membership,
+            links,
+            node,
+            flows,
+            follower,
+            exchange,
+            new MembershipNotices(displacements, rejoining, enrolment));
     view = new StatusView(membership, hello, rootKey, reporter);
     visits = new HubVisits(links.host(), flows, links.scheduler());
     updates =
         links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
     ticks = links.scheduler().periodic("Checking the fleet's connections", TICK, this::tick);
+    records.setArbiter(displacements);
     records.onChange(this::recordsChanged);
+    exchange.onReportRequest(
+        () -> {
+          reporter.makeDue();
+          queueUpdate();
+        });
+    membership.assignments().register();
     if (records.state().isPresent()) {
       activate();
     }
@@ -117,13 +136,17 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     var attempt = new Joining(links.host(), hello, token, links.scheduler());
     joining = attempt;
     activate();
-    return attempt.admitted().thenCompose(admitted -> described);
+    return attempt
+        .admitted()
+        .thenRunAsync(() -> rejoining.remember(token), links.workers())
+        .thenCompose(admitted -> described);
   }
 
   void start() {
     isStarted = true;
     if (isActive()) {
       Optional.ofNullable(joining).ifPresent(Joining::dialNow);
+      rejoining.start();
       queueUpdate();
       ticks.request(TICK);
     }
@@ -209,6 +232,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   public void close() {
     updates.close();
     ticks.close();
+    rejoining.close();
     Optional.ofNullable(joining).ifPresent(attempt -> attempt.admitted().cancel(false));
     flows.close();
     try {

@@ -10,6 +10,7 @@ import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.hub.HistoryRecorder;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.peer.Membership;
+import io.defradb.fleet.peer.RejectedDevices;
 import io.defradb.fleet.peer.Sessions;
 import io.defradb.fleet.rights.FleetSharing;
 import io.defradb.fleet.rights.MemberDirectory;
@@ -51,6 +52,9 @@ public final class FleetServices implements AutoCloseable {
   /** A start waits this long for the hub of a token. The node then joins in the background. */
   private static final Duration JOIN_WAIT = Duration.ofSeconds(10);
 
+  /** An operation that can strand writes waits this long for the reports of members. */
+  private static final Duration REPORT_WAIT = Duration.ofSeconds(6);
+
   private final LocalNode node;
   private final FleetStore store;
   private final FleetRecords records;
@@ -87,13 +91,15 @@ public final class FleetServices implements AutoCloseable {
             registry,
             directory,
             links.clones(),
-            new Sessions());
+            new Sessions(),
+            new RejectedDevices());
     member = new FleetMember(node, links, store, membership, rollout, histories);
   }
 
   /**
-   * Joins the fleet of a token. A member ignores the token, unless its keys have changed. Throws
-   * {@code INVALID_CONFIG} if the token is damaged or the database belongs to another fleet.
+   * Joins the fleet of a token. A device that is a member already redeems a token that it has not
+   * used before, and remains a member if that fails. A hub ignores the token. Throws {@code
+   * INVALID_CONFIG} if the token is damaged or the database belongs to another fleet.
    *
    * @return completes when the node is a member and has tried to apply a description. It fails with
    *     {@code FORBIDDEN} if the hub rejects the token, and waits while the hub is unavailable
@@ -102,29 +108,45 @@ public final class FleetServices implements AutoCloseable {
     JoinToken parsed = JoinToken.parse(token);
     node.requireLastingKeys();
     FleetState state = records.state().orElse(null);
-    if (state != null && !state.charter().fleetId().equals(parsed.fleetId())) {
+    if (state != null) {
+      requireSameFleet(state, parsed);
+    }
+    if (state != null && isMember()) {
+      return state.isHub()
+          ? CompletableFuture.completedFuture(null)
+          : member().rejoining.redeem(parsed).exceptionally(inTheStatus -> null);
+    }
+    sharing.closeUntilJoined();
+    return member().join(parsed);
+  }
+
+  static void requireSameFleet(FleetState state, JoinToken token) {
+    if (!state.charter().fleetId().equals(token.fleetId())) {
       throw new DefraException(
           ErrorCode.INVALID_CONFIG,
           "the token is for another fleet than the fleet to which this database belongs",
           "Fleet",
           state.description().map(Description::name).orElse(state.charter().fleetId().toHex()));
     }
-    if (isMember()) {
-      LOG.info("This node is a member of the fleet already, so the token is not used");
-      return CompletableFuture.completedFuture(null);
-    }
-    sharing.closeUntilJoined();
-    return member().join(parsed);
   }
 
   /** Waits a few seconds for the result of {@link #join}, and throws a rejection of the token. */
   public static void awaitBriefly(CompletionStage<Void> joined) {
-    try {
-      joined.toCompletableFuture().get(JOIN_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException late) {
+    if (!await(joined, JOIN_WAIT)) {
       LOG.warn("The node has not joined its fleet yet, and keeps trying in the background");
+    }
+  }
+
+  /** Returns whether an attempt to join has succeeded within a time, and throws its failure. */
+  static boolean await(CompletionStage<Void> joined, Duration limit) {
+    try {
+      joined.toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException late) {
+      return false;
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
+      return false;
     } catch (ExecutionException failure) {
       if (failure.getCause() instanceof DefraException rejection) {
         throw rejection;
@@ -140,7 +162,12 @@ public final class FleetServices implements AutoCloseable {
 
   /** Returns the operations for the operator. */
   public Fleet fleet() {
-    return new HubOperations(member());
+    return fleet(REPORT_WAIT);
+  }
+
+  /** Returns the operations with another wait for reports; zero = they use the last reports. */
+  public Fleet fleet(Duration reportWait) {
+    return new HubOperations(member(), reportWait);
   }
 
   /** Returns the progress of this member, for an application that waits for it. */

@@ -1,30 +1,46 @@
 package io.defradb.fleet.service;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.FleetStatus;
 import io.defradb.fleet.Invitation;
+import io.defradb.fleet.MemberChange;
 import io.defradb.fleet.Plan;
+import io.defradb.fleet.Stranding;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Hub;
+import io.defradb.fleet.hub.Roster;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.signed.Charter;
+import io.defradb.fleet.signed.JoinToken;
+import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.signed.Signed;
-import io.defradb.fleet.signed.SignedRecord;
 import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.RecordBatch;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
-import io.defradb.multiformats.Bytes;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
-/** Implements the fleet operations for the operator of a node. */
-record HubOperations(FleetMember member) implements Fleet {
+/**
+ * Implements the fleet operations for the operator of a node.
+ *
+ * @param reportWait see {@link Strandings}; zero = no operation waits for another node
+ */
+record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
 
   @Override
   public Plan plan(String yaml, Principal caller) {
@@ -37,33 +53,36 @@ record HubOperations(FleetMember member) implements Fleet {
     Rollout.Prepared prepared =
         member.rollout.prepare(
             yaml, state == null ? null : state.description().orElseThrow(), caller);
-    if (state != null) {
-      for (Charter.CharterHub hub : state.charter().hubs()) {
-        if (prepared.next().hubs().stream().noneMatch(each -> each.name().equals(hub.name()))) {
-          throw new DefraException(
-              ErrorCode.INVALID_ARGUMENT,
-              "the file omits a hub that is a member; keep it under `hubs`, or revoke it first",
-              "Hub",
-              hub.name());
-        }
-      }
+    if (state == null) {
+      return prepared;
     }
-    return prepared;
+    Displacements.requireHubs(state.charter(), prepared.next());
+    return new Rollout.Prepared(
+        prepared.plan().with(strandings(state).ofDescription(prepared.next())), prepared.next());
+  }
+
+  private Strandings strandings(FleetState state) {
+    return new Strandings(member, state, reportWait);
   }
 
   @Override
-  public Plan apply(String yaml, long expectedNumber, Principal caller) {
+  public Plan apply(String yaml, long expectedNumber, Principal caller, Confirmation confirmation) {
     return member.follower.exclusively(
         () -> {
+          FleetRecords records = member.membership.records();
+          Signed<Description> base =
+              records.state().map(FleetState::signedDescription).orElse(null);
           Rollout.Prepared prepared = prepare(yaml, caller);
           if (expectedNumber != 0 && expectedNumber != prepared.plan().number()) {
             throw changed();
           }
+          confirmation.check(prepared.plan().strandings());
           if (!prepared.plan().steps().isEmpty()) {
             member.follower.apply(
                 prepared.next()); // so that no member gets what a hub cannot apply
-            publish(prepared.next());
           }
+          records.exclusively(() -> publish(base, prepared, yaml));
+          member.activate();
           return prepared.plan();
         });
   }
@@ -74,18 +93,23 @@ record HubOperations(FleetMember member) implements Fleet {
         "the fleet's description has changed since the plan was made; apply the file again");
   }
 
-  private void publish(Description next) {
+  private void publish(@Nullable Signed<Description> base, Rollout.Prepared prepared, String yaml) {
     FleetRecords records = member.membership.records();
-    Signed<Charter> charter =
-        records.state().map(FleetState::signedCharter).orElseGet(() -> found(next));
-    Bytes fleetId = charter.value().fleetId();
-    SignedRecord signed = records.sign(SignedRecord.Kind.DESCRIPTION, fleetId, next.encode());
-    records.merge(fleetId, new RecordBatch(charter.record(), null, signed, List.of()));
-    member.activate();
-    Signed<Description> adopted = records.require().signedDescription();
-    if (adopted == null || !adopted.record().payload().equals(signed.payload())) {
+    if (base != null && !base.value().equals(records.require().description().orElseThrow())) {
       throw changed();
     }
+    Instant now = member.membership.clock().instant();
+    if (base != null && prepared.plan().steps().isEmpty()) {
+      member.displacements.confirm(base, yaml, now);
+      return;
+    }
+    Signed<Charter> charter =
+        records.state().map(FleetState::signedCharter).orElseGet(() -> found(prepared.next()));
+    Signed<Description> signed =
+        member.displacements.issue(charter.value(), base, prepared.next(), yaml, now);
+    records.merge(
+        charter.value().fleetId(),
+        new RecordBatch(charter.record(), null, signed.record(), List.of(), List.of()));
   }
 
   private Signed<Charter> found(Description first) {
@@ -112,7 +136,7 @@ record HubOperations(FleetMember member) implements Fleet {
   }
 
   @Override
-  public Invitation invite(Invitation.Request request) {
+  public Invitation invite(Invitation.Request request, Confirmation confirmation) {
     FleetState state = requireHub();
     Host host = member.membership.host();
     List<Multiaddr> addresses =
@@ -125,13 +149,110 @@ record HubOperations(FleetMember member) implements Fleet {
       throw new DefraException(
           ErrorCode.INVALID_CONFIG, "this hub has no peer address; start it with --p2paddr");
     }
-    return member.enrolment.invite(request, new PeerAddresses(host.id(), addresses));
+    var hub = new PeerAddresses(host.id(), addresses);
+    Member device = roster(state).activeDevice(request.name()).orElse(null);
+    if (device == null) {
+      return member.enrolment.invite(request, hub, List.of());
+    }
+    Set<String> removed = request.labels().isEmpty() ? Set.of() : device.labels().keySet();
+    Member next =
+        member
+            .membership
+            .assignments()
+            .changed(
+                device,
+                new MemberChange(request.name(), request.role(), request.labels(), removed));
+    List<Stranding> strandings = strandings(state).ofChange(device, next);
+    confirmation.check(strandings);
+    return member.enrolment.invite(
+        new Invitation.Request(
+            request.name(), next.role(), next.labels(), request.uses(), request.lifetime()),
+        hub,
+        strandings);
+  }
+
+  private Roster roster(FleetState state) {
+    return new Roster(state, member.membership.registry());
   }
 
   @Override
-  public void revoke(String name, boolean keepsCommits) {
-    requireHub();
-    member.histories.recordRevocation(() -> member.enrolment.revoke(name, keepsCommits));
+  public List<Stranding> change(MemberChange change, Confirmation confirmation) {
+    FleetState state = requireHub();
+    Member device = roster(state).require(change.name());
+    Member next = member.membership.assignments().changed(device, change);
+    List<Stranding> strandings = strandings(state).ofChange(device, next);
+    confirmation.check(strandings);
+    member.enrolment.assign(next);
+    return strandings;
+  }
+
+  @Override
+  public void admit(String name) {
+    FleetState state = requireHub();
+    member.enrolment.admit(
+        rejected(state, name)
+            .orElseThrow(
+                () ->
+                    new DefraException(
+                        ErrorCode.INVALID_ARGUMENT,
+                        "this hub has rejected no device with this name since its start; `defradb fleet status` lists the names",
+                        "Name",
+                        name)));
+  }
+
+  /** Returns the rejected device with a name or peer ID. */
+  private Optional<Member> rejected(FleetState state, String name) {
+    return member.membership.rejected().byName(roster(state)).entrySet().stream()
+        .filter(
+            it ->
+                it.getKey().equals(name) || it.getValue().claimed().peer().toString().equals(name))
+        .map(it -> it.getValue().claimed())
+        .findFirst();
+  }
+
+  @Override
+  public void join(String token) {
+    JoinToken parsed = JoinToken.parse(token);
+    FleetState state =
+        member
+            .membership
+            .records()
+            .state()
+            .filter(it -> !it.isHub() && it.member().isPresent())
+            .orElseThrow(
+                () ->
+                    new DefraException(
+                        ErrorCode.INVALID_REQUEST,
+                        "this node is not a device of a fleet; join with `defradb start --join`"));
+    FleetServices.requireSameFleet(state, parsed);
+    CompletionStage<Void> result = member.rejoining.redeem(parsed);
+    member.rejoining.start();
+    if (!FleetServices.await(result, reportWait.multipliedBy(2)) && !reportWait.isZero()) {
+      throw new DefraException(ErrorCode.UNAVAILABLE, "the hub of the token has not responded yet");
+    }
+  }
+
+  @Override
+  public List<Stranding> revoke(String name, boolean keepsCommits, Confirmation confirmation) {
+    FleetState state = requireHub();
+    // The identity in the certificate of a revoked hub may be that of another member.
+    Member revoked =
+        rejected(state, name)
+            .map(it -> new Member(it.name(), it.peer(), "", it.role(), it.labels()))
+            .orElseGet(() -> roster(state).requireOrUnknown(name));
+    member.enrolment.requireRevocable(revoked, keepsCommits);
+    List<Stranding> strandings = strandings(state).ofRevocation(revoked);
+    confirmation.check(strandings);
+    long documents =
+        strandings.stream().filter(Stranding::isKnown).mapToLong(Stranding::documents).sum();
+    if (documents > 0) { // first, so that a crash cannot conceal the loss
+      ConflictRetry.OWN.commit(
+          member.rollout.database(),
+          transaction ->
+              new AccountStore(transaction).add(Reason.REVOKED_BACKLOG, "", documents, List.of()));
+    }
+    member.histories.recordRevocation(() -> member.enrolment.revoke(revoked, keepsCommits));
+    return strandings;
   }
 
   @Override

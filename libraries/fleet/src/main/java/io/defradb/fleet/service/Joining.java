@@ -84,9 +84,6 @@ final class Joining {
 
   /** Returns the status of a node that is not a member yet. */
   FleetStatus status() {
-    var report =
-        new MemberReport(
-            PeerNetwork.VERSION, 0, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(problem), List.of());
     var self =
         new MemberStatus(
             "",
@@ -98,8 +95,14 @@ final class Joining {
             "",
             null,
             null,
-            report);
+            report(PeerNetwork.VERSION, problem));
     return new FleetStatus(
         "", token.fleetId().toHex(), "", 0, false, List.of(self), hello.countRejected());
+  }
+
+  /** Returns the report of a node that no hub has admitted. */
+  static MemberReport report(String version, String problem) {
+    return new MemberReport(
+        version, 0, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(problem), List.of());
   }
 }

@@ -85,6 +85,10 @@ public final class MemberProgress {
   public List<SyncProblem> warnings(FlowStatus flows) {
     List<SyncProblem> warnings = new ArrayList<>();
     member.follower.progress().notes().forEach(note -> warnings.add(own("description_note", note)));
+    state()
+        .map(member.reporter.notices::notes)
+        .orElse(List.of())
+        .forEach(note -> warnings.add(own("membership", note)));
     warnings.addAll(withHubNames(flows.warnings()));
     return warnings;
   }

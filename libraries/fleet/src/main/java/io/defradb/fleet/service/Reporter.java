@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,8 @@ final class Reporter {
   private final Flows flows;
   private final DescriptionFollower follower;
   private final RecordExchange exchange;
+  final MembershipNotices notices;
+  private final AtomicBoolean isRequested = new AtomicBoolean();
   private @Nullable MemberReport sent;
   private List<Connection> receivers = List.of();
   private long sentNanos;
@@ -53,7 +56,9 @@ final class Reporter {
       LocalNode node,
       Flows flows,
       DescriptionFollower follower,
-      RecordExchange exchange) {
+      RecordExchange exchange,
+      MembershipNotices notices) {
+    this.notices = notices;
     this.membership = membership;
     this.links = links;
     this.node = node;
@@ -72,7 +77,8 @@ final class Reporter {
           .forEach(problem -> problems.add(summary.collection() + ": " + problem));
     }
     DescriptionFollower.Progress progress = follower.progress();
-    List<String> notes = new ArrayList<>(progress.notes());
+    List<String> notes = new ArrayList<>(notices.notes(state));
+    notes.addAll(progress.notes());
     for (Rejections.Rejection rejection : links.rejectedWrites()) {
       notes.add(
           "Rejected a commit from "
@@ -116,7 +122,7 @@ final class Reporter {
 
   /** Returns the reasons why the fleet's records do not fit this member. */
   List<String> ownProblems(FleetState state) {
-    List<String> problems = new ArrayList<>();
+    List<String> problems = new ArrayList<>(notices.problems(state));
     if (!state.isHub()) {
       state
           .member()
@@ -141,6 +147,11 @@ final class Reporter {
     }
   }
 
+  /** Lets the next call of {@link #report} send a report. Does not block. */
+  void makeDue() {
+    isRequested.set(true);
+  }
+
   /** Sends a report if there is news, or if a hub has connected. */
   synchronized void report(FleetState state) {
     List<Connection> hubs =
@@ -152,7 +163,8 @@ final class Reporter {
     }
     MemberReport report = current(state);
     long now = membership.host().loop().nanoTime();
-    if (sent == null
+    if (isRequested.getAndSet(false)
+        || sent == null
         || !receivers.containsAll(hubs)
         || isDue(sent, report, Duration.ofNanos(now - sentNanos))) {
       sent = report;
@@ -178,7 +190,7 @@ final class Reporter {
     return hasNews || since.compareTo(isBusy ? BUSY_INTERVAL : heartbeat) >= 0;
   }
 
-  private static boolean isStalled(MemberReport report) {
+  static boolean isStalled(MemberReport report) {
     return report.backlogAge().compareTo(STALLED_AGE) >= 0;
   }
 }

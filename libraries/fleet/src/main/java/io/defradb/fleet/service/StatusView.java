@@ -41,6 +41,7 @@ record StatusView(Membership membership, HelloProtocol hello, RootKey rootKey, R
                           ? own(state)
                           : other(state, name, member)));
       addListed(state, members);
+      addRejected(state, members);
     } else {
       members.add(own(state));
     }
@@ -85,10 +86,7 @@ record StatusView(Membership membership, HelloProtocol hello, RootKey rootKey, R
   private MemberStatus other(FleetState state, String name, Member member) {
     PeerId peer = member.peer();
     Optional<RegisteredDevice> device = membership.registry().find(peer);
-    Optional<RegisteredDevice.Contact> contact =
-        state.isHub(peer)
-            ? membership.sessions().hubContact(peer)
-            : device.map(RegisteredDevice::contact);
+    Optional<RegisteredDevice.Contact> contact = membership.contact(state, peer);
     List<Presence> presences = membership.presences(state, peer);
     MemberReport report = contact.map(RegisteredDevice.Contact::report).orElse(null);
     MemberStatus.State summary;
@@ -122,6 +120,34 @@ record StatusView(Membership membership, HelloProtocol hello, RootKey rootKey, R
   private static boolean isCloned(List<Presence> presences) {
     return presences.stream()
         .anyMatch(one -> one.isCloned() || presences.stream().anyMatch(one::overlaps));
+  }
+
+  /** Adds the devices that this hub rejects, as their certificates describe them. */
+  private void addRejected(FleetState state, List<MemberStatus> members) {
+    String hub = state.member().map(Member::name).orElse("");
+    membership
+        .rejected()
+        .byName(new Roster(state, membership.registry()))
+        .forEach(
+            (name, attempt) -> {
+              Member claimed = attempt.claimed();
+              String problem =
+                  "this hub rejects the device, because only a revoked hub has certified it. If it is yours, run `defradb fleet admit "
+                      + name
+                      + "`; otherwise revoke it";
+              members.add(
+                  new MemberStatus(
+                      name,
+                      claimed.peer().toString(),
+                      claimed.role(),
+                      claimed.labels(),
+                      state.group(claimed).orElse(""),
+                      MemberStatus.State.FAILING,
+                      hub,
+                      attempt.time(),
+                      null,
+                      Joining.report("", problem)));
+            });
   }
 
   /** Adds the listed peers that are connected to this hub. Nothing is known about the others. */

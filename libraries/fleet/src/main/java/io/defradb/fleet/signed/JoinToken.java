@@ -5,6 +5,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Sha256;
 import java.util.Base64;
 
 /**
@@ -39,6 +40,11 @@ public record JoinToken(Bytes fleetId, PeerAddresses hub, Bytes secret) {
         ErrorCode.INVALID_CONFIG,
         "the token is incomplete or damaged; copy the whole line that `defradb fleet invite`"
             + " prints");
+  }
+
+  /** Returns the ID of the invitation with a secret, from which the secret cannot be derived. */
+  public static Bytes idOf(Bytes secret) {
+    return Bytes.wrap(Sha256.hash(secret.unsafeArray()));
   }
 
   /** Returns the token as text, with a checksum. */

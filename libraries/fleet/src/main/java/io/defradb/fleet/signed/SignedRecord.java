@@ -23,6 +23,7 @@ public record SignedRecord(Bytes payload, PeerId issuer, Bytes signature) {
     CERTIFICATE,
     DESCRIPTION,
     REVOCATION,
+    ASSIGNMENT,
     IDENTITY
   }
 

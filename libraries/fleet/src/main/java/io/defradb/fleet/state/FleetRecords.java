@@ -10,9 +10,9 @@ import io.defradb.fleet.signed.Revocation;
 import io.defradb.fleet.signed.Signed;
 import io.defradb.fleet.signed.SignedRecord;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,20 +20,29 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * Holds the newest verified records of this node's fleet. A record is stored before it takes
  * effect. Thread-safe; only {@link #state} and {@link #sign} do not block.
  */
 public final class FleetRecords {
-  private static final Logger LOG = Loggers.get("fleet");
+
+  private static final RecordSet<Certificate> NO_ASSIGNMENTS =
+      new RecordSet<>(it -> it.member().peer());
 
   private final FleetStore store;
   private final Signer key;
   private final PeerId self;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
   private volatile @Nullable FleetState state;
+  private volatile Arbiter arbiter = (charter, current, offered) -> offered;
+
+  /** Decides what replaces the current description when one of a higher order arrives. */
+  public interface Arbiter {
+    /** Returns the offered description, or a successor of it. No record changes during the call. */
+    Signed<Description> choose(
+        Charter charter, Signed<Description> current, Signed<Description> offered);
+  }
 
   /** Loads the stored records. {@code key} is the node's peer key. */
   public FleetRecords(FleetStore store, Signer key) {
@@ -48,7 +57,8 @@ public final class FleetRecords {
               charter,
               loadOne(FleetStore.Table.CERTIFICATE, Certificate::decode),
               loadOne(FleetStore.Table.DESCRIPTION, Description::decode),
-              Revocations.NONE.with(load(FleetStore.Table.REVOCATION, Revocation::decode)));
+              Revocations.NONE.with(load(FleetStore.Table.REVOCATION, Revocation::decode)),
+              NO_ASSIGNMENTS.with(load(FleetStore.Table.ASSIGNMENT, Certificate::decode)));
     }
   }
 
@@ -82,6 +92,19 @@ public final class FleetRecords {
     listeners.add(listener);
   }
 
+  public PeerId self() {
+    return self;
+  }
+
+  public void setArbiter(Arbiter other) {
+    arbiter = other;
+  }
+
+  /** Runs a task during which only the task changes records. */
+  public synchronized void exclusively(Runnable task) {
+    task.run();
+  }
+
   /** Signs a record with this node's peer key, which counts only if the node is a hub. */
   public SignedRecord sign(SignedRecord.Kind kind, Bytes fleetId, Bytes payload) {
     return SignedRecord.sign(kind, fleetId, payload, key);
@@ -97,7 +120,9 @@ public final class FleetRecords {
     FleetState before = state;
     Signed<Charter> charter = newestCharter(fleetId, batch.charter());
     FleetState base =
-        before == null ? new FleetState(self, charter, null, null, Revocations.NONE) : before;
+        before == null
+            ? new FleetState(self, charter, null, null, Revocations.NONE, NO_ASSIGNMENTS)
+            : before;
     List<FleetStore.Change> changes = new ArrayList<>();
     if (before == null || !charter.equals(before.signedCharter())) {
       changes.add(change(FleetStore.Table.CHARTER, Bytes.EMPTY, charter));
@@ -114,6 +139,8 @@ public final class FleetRecords {
     revoked.forEach(
         each ->
             changes.add(change(FleetStore.Table.REVOCATION, each.value().peer().bytes(), each)));
+    List<Signed<Certificate>> assigned = newAssignments(charter.value(), base, batch.assignments());
+    assigned.forEach(each -> changes.add(assignment(each)));
     if (changes.isEmpty()) {
       return;
     }
@@ -124,13 +151,18 @@ public final class FleetRecords {
             charter,
             certificate == null ? base.certificate() : certificate,
             description == null ? base.signedDescription() : description,
-            base.revocations().with(revoked));
+            base.revocations().with(revoked),
+            base.assignments().with(assigned));
     signOrphans();
     listeners.forEach(Runnable::run);
   }
 
   private static FleetStore.Change change(FleetStore.Table table, Bytes name, Signed<?> signed) {
     return new FleetStore.Change(table, name, signed.record().toFields());
+  }
+
+  private static FleetStore.Change assignment(Signed<Certificate> signed) {
+    return change(FleetStore.Table.ASSIGNMENT, signed.value().member().peer().bytes(), signed);
   }
 
   private Signed<Charter> newestCharter(Bytes fleetId, @Nullable SignedRecord offered) {
@@ -153,27 +185,46 @@ public final class FleetRecords {
     boolean isOlder =
         current != null
             && current.value().member().peer().equals(self)
-            && current.value().serial() > certificate.value().serial();
+            && !isOrphan(charter, current)
+            && current.value().supersedes(certificate.value());
     return certificate.value().member().peer().equals(self) && !isOlder ? certificate : null;
   }
 
-  private static @Nullable Signed<Description> newerDescription(
+  private @Nullable Signed<Description> newerDescription(
       Charter charter, FleetState base, @Nullable SignedRecord offered) {
     if (offered == null || !charter.isSignedByHub(offered, SignedRecord.Kind.DESCRIPTION)) {
       return null;
     }
     Signed<Description> next = Signed.decode(offered, Description::decode);
     Signed<Description> current = base.signedDescription();
-    if (current == null || next.value().number() != current.value().number()) {
-      return next.value().number() > base.descriptionNumber() ? next : null;
+    if (current == null) {
+      return next;
     }
-    int order = next.fingerprint().compareTo(current.fingerprint());
+    int order =
+        Comparator.<Signed<Description>>comparingLong(each -> each.value().number())
+            .thenComparing(Signed::fingerprint)
+            .compare(next, current);
     if (order > 0) {
-      LOG.atWarn()
-          .addKeyValue("Number", next.value().number())
-          .log("Two hubs have issued different descriptions with one number; apply the file again");
+      return arbiter.choose(charter, current, next);
     }
-    return order > 0 || (order == 0 && isOrphan(charter, current)) ? next : null;
+    return order == 0 && isOrphan(charter, current) ? next : null;
+  }
+
+  private static List<Signed<Certificate>> newAssignments(
+      Charter charter, FleetState base, List<SignedRecord> offered) {
+    Map<PeerId, Signed<Certificate>> found = new TreeMap<>();
+    for (SignedRecord record : offered) {
+      Signed<Certificate> next = Signed.decode(record, Certificate::decode);
+      PeerId peer = next.value().member().peer();
+      if (Optional.ofNullable(found.get(peer))
+              .or(() -> base.assignments().find(peer))
+              .map(known -> next.value().supersedes(known.value()))
+              .orElse(true)
+          && charter.isSignedByHub(record, SignedRecord.Kind.ASSIGNMENT)) {
+        found.put(peer, next);
+      }
+    }
+    return List.copyOf(found.values());
   }
 
   private static List<Signed<Revocation>> newRevocations(
@@ -214,6 +265,12 @@ public final class FleetRecords {
     revoked.forEach(
         each ->
             changes.add(change(FleetStore.Table.REVOCATION, each.value().peer().bytes(), each)));
+    List<Signed<Certificate>> assigned =
+        current.assignments().all().stream()
+            .filter(each -> isOrphan(charter, each))
+            .map(each -> signAgain(SignedRecord.Kind.ASSIGNMENT, charter, each))
+            .toList();
+    assigned.forEach(each -> changes.add(assignment(each)));
     store.write(changes);
     state =
         new FleetState(
@@ -221,7 +278,8 @@ public final class FleetRecords {
             current.signedCharter(),
             current.certificate(),
             description,
-            current.revocations().with(revoked));
+            current.revocations().with(revoked),
+            current.assignments().with(assigned));
   }
 
   private <T> Signed<T> signAgain(SignedRecord.Kind kind, Charter charter, Signed<T> signed) {

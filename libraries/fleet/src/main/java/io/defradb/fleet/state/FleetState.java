@@ -17,13 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param self the peer ID of this node
  * @param certificate this node's certificate; {@code null} on a hub
  * @param signedDescription {@code null} until the first description has arrived
+ * @param assignments the newest role and labels of each device that was changed after it had joined
  */
 public record FleetState(
     PeerId self,
     Signed<Charter> signedCharter,
     @Nullable Signed<Certificate> certificate,
     @Nullable Signed<Description> signedDescription,
-    Revocations revocations) {
+    Revocations revocations,
+    RecordSet<Certificate> assignments) {
   public Charter charter() {
     return signedCharter.value();
   }

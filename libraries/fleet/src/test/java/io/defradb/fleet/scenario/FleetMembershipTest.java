@@ -12,6 +12,7 @@ import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -148,9 +149,15 @@ class FleetMembershipTest {
     SimulatedMember neighbour = fleet.join("neighbour", "", NORTH);
     SimulatedMember stolen = fleet.join("stolen", "", NORTH);
     neighbour.kill();
+    stolen.kill();
+    SimulatedDisk.Copy unaware = stolen.disk().copy();
     hub.fleet().revoke("stolen", false);
+    stolen.start();
     fleet.awaitState(stolen, "stolen", State.REVOKED);
     hub.kill();
+    stolen.kill();
+    stolen.disk().restore(unaware); // otherwise it would pass its revocation on itself
+    stolen.start();
     fleet.network.part("neighbour", "informed");
     neighbour.start();
     assertThat(dial(stolen, neighbour)).isEmpty();

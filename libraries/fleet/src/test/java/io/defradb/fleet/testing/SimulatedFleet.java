@@ -3,6 +3,7 @@ package io.defradb.fleet.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Invitation;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.Plan;
@@ -50,8 +51,9 @@ public final class SimulatedFleet {
     return node;
   }
 
+  /** Applies a file, also if that strands writes. */
   public static Plan apply(SimulatedMember hub, String yaml) {
-    return hub.fleet().apply(yaml, 0, Principal.NODE);
+    return hub.fleet().apply(yaml, 0, Principal.NODE, Confirmation.GIVEN);
   }
 
   /** Returns a token for one member, which is valid for a day. */
@@ -76,6 +78,23 @@ public final class SimulatedFleet {
     await(name + " has joined", () -> node.joined().isDone());
     node.joined().join();
     return node;
+  }
+
+  /**
+   * Revokes a device with its commits kept, and starts an empty node under its name, without
+   * waiting. The network knows the new node by another name.
+   */
+  public SimulatedMember replace(SimulatedMember at, SimulatedMember device) {
+    MemberStatus old =
+        at.fleet().status().orElseThrow().members().stream()
+            .filter(it -> it.peerId().equals(device.id().toString()))
+            .findFirst()
+            .orElseThrow();
+    if (device.isRunning()) {
+      device.kill();
+    }
+    at.fleet().revoke(old.peerId(), true, Confirmation.GIVEN);
+    return start(old.name() + "-" + count, invite(at, old.name(), old.role(), old.labels()));
   }
 
   public SimulatedMember joinHub(String name) {

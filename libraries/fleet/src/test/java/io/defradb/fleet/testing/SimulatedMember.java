@@ -107,7 +107,7 @@ public final class SimulatedMember extends SimulatedNode {
   }
 
   public Fleet fleet() {
-    return Objects.requireNonNull(fleet, "the node runs in no fleet").fleet();
+    return Objects.requireNonNull(fleet, "the node runs in no fleet").fleet(Duration.ZERO);
   }
 
   /** Returns the result of the last start's {@link FleetServices#join}. */

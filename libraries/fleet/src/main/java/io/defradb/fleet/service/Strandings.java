@@ -1,0 +1,198 @@
+package io.defradb.fleet.service;
+
+import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.Stranding;
+import io.defradb.fleet.description.Access;
+import io.defradb.fleet.description.Description;
+import io.defradb.fleet.description.FilterImplication;
+import io.defradb.fleet.hub.RegisteredDevice;
+import io.defradb.fleet.signed.Member;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.libp2p.peer.PeerId;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the undelivered writes that an operation at this hub would strand. It asks the connected
+ * members for new reports first. Its methods block.
+ *
+ * @param reportWait how long it waits for new reports, and for a young backlog to arrive
+ */
+record Strandings(FleetMember member, FleetState state, Duration reportWait) {
+  private static final int ASKED_MAX = 1000;
+  private static final int LISTED_MAX = 100;
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /** Returns what the revocation of a member strands. */
+  List<Stranding> ofRevocation(Member revoked) {
+    if (state.isRevoked(revoked.peer())) {
+      return List.of();
+    }
+    Optional<String> group = state.group(revoked);
+    if (state.isHub(revoked.peer())
+        && state.charter().hubs().stream()
+                .filter(hub -> group.equals(state.group(hub.toMember())))
+                .count()
+            == 1) {
+      return List.of(
+          new Stranding(
+              revoked.name(),
+              member.membership.sessions().isConnected(revoked.peer()),
+              0,
+              revoked.name()
+                  + " is the last hub of the group "
+                  + group.orElse("")
+                  + ". No other hub has its documents, and the backlog of its devices has no destination."));
+    }
+    return find(
+        Map.of(
+            revoked,
+            state.isHub(revoked.peer())
+                ? "After the revocation, other hubs get only what its devices still have."
+                : "After the revocation, it can deliver nothing."));
+  }
+
+  /** Returns what it strands if a device gets another role or other labels. */
+  List<Stranding> ofChange(Member before, Member after) {
+    Description description = state.description().orElseThrow();
+    return find(
+        narrowed(description, before, description, after)
+            .map(effect -> Map.of(before, effect))
+            .orElse(Map.of()));
+  }
+
+  /** Returns what the next description strands, the known strandings first. */
+  List<Stranding> ofDescription(Description next) {
+    Description current = state.description().orElseThrow();
+    Map<Member, String> effects = new HashMap<>();
+    for (RegisteredDevice device : member.membership.registry().all()) {
+      Member each = device.member();
+      if (!state.isRevoked(each.peer())) {
+        narrowed(current, each, next, each).ifPresent(effect -> effects.put(each, effect));
+      }
+    }
+    return find(effects);
+  }
+
+  /** Returns a sentence if a device may no longer send documents that it has sent so far. */
+  private static Optional<String> narrowed(
+      Description current, Member before, Description next, Member after) {
+    List<String> collections =
+        current.collections().stream()
+            .filter(
+                name ->
+                    sent(current, before, name)
+                        .filter(
+                            old ->
+                                sent(next, after, name)
+                                    .filter(now -> FilterImplication.holds(old, now))
+                                    .isEmpty())
+                        .isPresent())
+            .toList();
+    return collections.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Its undelivered changes of "
+                + String.join(", ", collections)
+                + " are withheld unless its new flows include them.");
+  }
+
+  private static Optional<String> sent(Description description, Member device, String collection) {
+    Access access = description.access(device.role(), device.name(), device.labels(), collection);
+    return access
+        .up()
+        .filter(any -> access.mayWrite() && description.group(device.labels()).isPresent());
+  }
+
+  private List<Stranding> find(Map<Member, String> effects) {
+    Set<PeerId> unanswered = awaitReports(effects.keySet());
+    return effects.entrySet().stream()
+        .flatMap(
+            it ->
+                judge(it.getKey(), it.getValue(), unanswered.contains(it.getKey().peer())).stream())
+        .sorted(
+            Comparator.comparing((Stranding it) -> !it.isKnown()).thenComparing(Stranding::member))
+        .limit(LISTED_MAX)
+        .toList();
+  }
+
+  private Optional<Stranding> judge(Member affected, String effect, boolean isUnanswered) {
+    MemberReport report = report(affected.peer()).orElse(null);
+    String name = affected.name();
+    if (report != null && report.backlog() > 0) {
+      String text =
+          name
+              + " has reported a backlog of "
+              + report.backlog()
+              + (report.backlog() == 1 ? " document. " : " documents. ");
+      return Optional.of(
+          new Stranding(name, Reporter.isStalled(report), report.backlog(), text + effect));
+    }
+    if (report != null
+        && !isUnanswered
+        && !member.membership.presences(state, affected.peer()).isEmpty()) {
+      return Optional.empty();
+    }
+    String since =
+        member
+            .membership
+            .contact(state, affected.peer())
+            .map(it -> " since " + it.time().truncatedTo(ChronoUnit.SECONDS))
+            .orElse("");
+    return Optional.of(
+        new Stranding(
+            name,
+            false,
+            0,
+            name + " has not reported" + since + ", so its backlog is unknown. " + effect));
+  }
+
+  private Optional<MemberReport> report(PeerId peer) {
+    return member.membership.contact(state, peer).map(RegisteredDevice.Contact::report);
+  }
+
+  /**
+   * Waits until each connected member has reported that its backlog is empty or stalled, and
+   * returns the members that have not.
+   */
+  private Set<PeerId> awaitReports(Set<Member> members) {
+    Map<PeerId, Optional<MemberReport>> asked = new HashMap<>();
+    for (Member each : members) {
+      if (!reportWait.isZero() && asked.size() < ASKED_MAX) {
+        ask(each.peer(), asked);
+      }
+    }
+    long deadline = System.nanoTime() + reportWait.toNanos();
+    while (!asked.isEmpty() && System.nanoTime() - deadline < 0) {
+      try {
+        Thread.sleep(POLL.toMillis());
+      } catch (InterruptedException stop) {
+        Thread.currentThread().interrupt();
+        break;
+      }
+      for (PeerId peer : List.copyOf(asked.keySet())) {
+        Optional<MemberReport> report = report(peer);
+        if (!report.equals(asked.get(peer))) {
+          asked.remove(peer);
+          if (report.filter(it -> it.backlog() > 0 && !Reporter.isStalled(it)).isPresent()) {
+            ask(peer, asked);
+          }
+        }
+      }
+    }
+    return asked.keySet();
+  }
+
+  private void ask(PeerId peer, Map<PeerId, Optional<MemberReport>> asked) {
+    Optional<MemberReport> before = report(peer);
+    if (member.exchange.requestReport(peer)) {
+      asked.put(peer, before);
+    }
+  }
+}

@@ -1,0 +1,149 @@
+package io.defradb.fleet.scenario;
+
+import static io.defradb.fleet.testing.SimulatedFleet.apply;
+import static io.defradb.fleet.testing.SimulatedFleet.find;
+import static io.defradb.fleet.testing.SimulatedFleet.invite;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.Confirmation;
+import io.defradb.fleet.MemberChange;
+import io.defradb.fleet.MemberStatus;
+import io.defradb.fleet.MemberStatus.State;
+import io.defradb.fleet.Stranding;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests that operations which strand a backlog need a confirmation. */
+class StrandingTest {
+  private static final String YAML =
+      """
+      name: plants
+      hubs: [{name: hub-a}, {name: hub-b}]
+      schema: "type Reading { site: String, value: Int }"
+      flows: [{collection: Reading, direction: both, filter: "site = ${label.site}"}]
+      """;
+  private static final Map<String, String> NORTH = Map.of("site", "north");
+  private static final Map<String, String> SOUTH = Map.of("site", "south");
+
+  private final SimulatedFleet fleet = new SimulatedFleet(1, YAML);
+  private final SimulatedMember hub = fleet.hub;
+
+  private static void write(SimulatedMember node, String site, int value) {
+    node.replica()
+        .create(
+            "Reading",
+            "{\"site\":\"%s\",\"value\":%d}".formatted(site, value),
+            EncryptionChoice.NONE);
+  }
+
+  private static int count(SimulatedMember node) {
+    return node.replica().state().get("Reading").size();
+  }
+
+  private static final MemberChange TO_SOUTH = new MemberChange("pump", "", SOUTH, Set.of());
+
+  /** Returns a connected device whose flow is so slow that it reports a backlog. */
+  private SimulatedMember joinWithBacklog() {
+    apply(hub, YAML.replace("direction: both", "direction: both, rate: 1KB/s"));
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    IntStream.range(0, 400).forEach(value -> write(pump, "north", value));
+    fleet.await(
+        "the hub knows the backlog",
+        () ->
+            find(hub, "pump")
+                .map(MemberStatus::report)
+                .filter(it -> it.backlogAge().toSeconds() >= 4)
+                .isPresent());
+    return pump;
+  }
+
+  private static void assertStrands(Runnable operation, String text) {
+    assertThatThrownBy(operation::run)
+        .hasMessageContaining(text)
+        .extracting(error -> ((DefraException) error).code())
+        .isEqualTo(ErrorCode.STRANDS_DATA);
+  }
+
+  @Test
+  void givenAKnownBacklog_whenAnOperationWouldStrandIt_thenNothingChangesUntilItHasArrived() {
+    joinWithBacklog();
+    String narrower = YAML.replace("${label.site}", "${label.site} and value < 5");
+
+    assertStrands(() -> hub.fleet().revoke("pump", true), "pump has reported a backlog of");
+    assertStrands(() -> hub.fleet().change(TO_SOUTH, Confirmation.REQUIRED_IF_KNOWN), "Reading");
+    assertStrands(() -> invite(hub, "pump", "", SOUTH), "Reading");
+    assertStrands(() -> hub.fleet().apply(narrower, 0, Principal.NODE), "Reading");
+    assertStrands(
+        () -> hub.fleet().apply(YAML.replace("both", "down"), 0, Principal.NODE), "Reading");
+    assertThat(hub.fleet().plan(narrower, Principal.NODE).strandings())
+        .singleElement()
+        .returns(true, Stranding::isKnown);
+
+    fleet.await("the backlog has arrived", () -> count(hub) == 400);
+    fleet.run(Duration.ofSeconds(10));
+    assertThat(hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_POSSIBLE)).isEmpty();
+    assertThat(hub.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenAKnownBacklog_whenFlowsAreWidenedOrAnUnusedLabelChanges_thenNoConfirmationIsNeeded() {
+    joinWithBacklog();
+
+    var shift = new MemberChange("pump", "", Map.of("shift", "late"), Set.of());
+    assertThat(hub.fleet().change(shift, Confirmation.REQUIRED_IF_POSSIBLE)).isEmpty();
+    String wider = YAML.replace("${label.site}", "${label.site} or value > 5");
+    assertThat(hub.fleet().apply(wider, 0, Principal.NODE).strandings()).isEmpty();
+
+    fleet.await("the backlog has arrived", () -> count(hub) == 400);
+  }
+
+  @Test
+  void givenAKnownBacklog_whenTheRevocationIsConfirmed_thenTheAccountOfTheHubHasItAsLost() {
+    joinWithBacklog();
+
+    Stranding stranded = hub.fleet().revoke("pump", true, Confirmation.GIVEN).get(0);
+
+    assertThat(stranded.documents()).isGreaterThanOrEqualTo(400 - count(hub));
+    assertThat(hub.replication().account().entries())
+        .singleElement()
+        .returns(Reason.REVOKED_BACKLOG.label(), AccountEntry::reason)
+        .returns(stranded.documents(), AccountEntry::count);
+  }
+
+  @Test
+  void givenSilentMembers_whenRevoked_thenAScriptIsWarnedAndAStrictCallerIsRejected() {
+    for (SimulatedMember node : List.of(fleet.join("pump", "", NORTH), fleet.joinHub("hub-b"))) {
+      fleet.awaitState(hub, node.name(), State.OK);
+      node.kill();
+      fleet.awaitState(hub, node.name(), State.SILENT);
+
+      assertStrands(
+          () -> hub.fleet().revoke(node.name(), true, Confirmation.REQUIRED_IF_POSSIBLE),
+          "its backlog is unknown");
+      assertThat(hub.fleet().revoke(node.name(), true, Confirmation.REQUIRED_IF_KNOWN))
+          .singleElement()
+          .returns(false, Stranding::isKnown);
+    }
+  }
+
+  @Test
+  void givenTheLastHubOfAGroup_whenRevoked_thenItNeedsAConfirmation() {
+    apply(hub, YAML.replace("name: hub-b", "name: hub-b, group: n") + "groups: {n: {site: north}}");
+    fleet.joinHub("hub-b");
+
+    assertStrands(() -> hub.fleet().revoke("hub-b", true), "last hub of the group n");
+  }
+}
