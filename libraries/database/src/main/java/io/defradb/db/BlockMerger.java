@@ -2,7 +2,9 @@ package io.defradb.db;
 
 import io.defradb.dag.Block;
 import io.defradb.dag.EncryptionBlock;
+import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.summary.DocumentSummary;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -93,6 +95,25 @@ public interface BlockMerger {
       Map<Cid, Bytes> fetched,
       int commitsMax,
       CommitAdmission admission);
+
+  /**
+   * Merges a peer's summary of a document, whose history then counts as cut. It throws like {@link
+   * #merge}, and returns the keys that are missing without storing anything. Close the transaction
+   * unless the outcome is {@link MergeOutcome.Applied}.
+   *
+   * @param fetched the blocks that {@link io.defradb.db.summary.SummaryBlocks} has collected
+   * @param onInexact runs if a counter may lack increments afterwards
+   */
+  MergeOutcome mergeSummary(
+      CollectionVersion collection,
+      DocId docId,
+      DocumentSummary summary,
+      Map<Cid, Bytes> fetched,
+      CommitAdmission admission,
+      Runnable onInexact);
+
+  /** Returns the stored state of a document, or {@code null}. */
+  @Nullable DocumentRecord record(CollectionVersion collection, DocId docId);
 
   /**
    * Applies changes of a field that arrived before the collection had the field, and writes the

@@ -3,6 +3,7 @@ package io.defradb.replication;
 import io.defradb.db.log.LogReader;
 import io.defradb.multiformats.Bytes;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 
 /** Converts between sequence numbers of this node's log and the positions that peers store. */
 public final class LogPosition {
@@ -24,5 +25,13 @@ public final class LogPosition {
     boolean isRemoved = seq > 0 && log.entry(seq).isEmpty();
     boolean isKnown = isRemoved ? seq < log.newestSeq() : after(seq, log).equals(position);
     return isKnown ? seq : 0;
+  }
+
+  /** Returns the time of a position's entry by the clock of its node; the epoch if it has none. */
+  public static Instant time(Bytes position) {
+    return Instant.ofEpochMilli(
+        position.length() < 2 * Long.BYTES
+            ? 0
+            : ByteBuffer.wrap(position.unsafeArray()).getLong(Long.BYTES));
   }
 }

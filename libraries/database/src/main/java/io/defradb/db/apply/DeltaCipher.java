@@ -6,12 +6,15 @@ import io.defradb.dag.EncryptionBlock;
 import io.defradb.dag.SealedBlocks;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.log.ByteSink;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.ValueCbor;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.multiformats.Sha256;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +39,18 @@ public final class DeltaCipher {
     }
     byte[] stored = overlay.getUntracked(ColumnFamilies.ENCRYPTION, BlockLocation.key(encryption));
     return stored == null ? null : open(EncryptionBlock.decode(stored).key(), data);
+  }
+
+  /**
+   * Encrypts data in the form of a delta. The nonce is derived from the key and the data, so it
+   * repeats only with them.
+   */
+  public static Bytes seal(Bytes key, Bytes plain) {
+    byte[] digest = Sha256.hash(new ByteSink().prefixed(key).prefixed(plain).toBytes());
+    byte[] nonce = Arrays.copyOf(digest, AesGcm.NONCE_BYTES);
+    byte[] sealed = AesGcm.seal(key.toArray(), nonce, new byte[0], plain.toArray());
+    return Bytes.wrap(
+        ByteBuffer.allocate(nonce.length + sealed.length).put(nonce).put(sealed).array());
   }
 
   /** Decrypts data. Throws PEER_FAULT if that fails, because then it never contained a value. */

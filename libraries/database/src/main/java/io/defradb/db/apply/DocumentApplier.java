@@ -18,6 +18,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +46,7 @@ public final class DocumentApplier {
   private boolean isKnown;
   private boolean coversCreate;
   private boolean isKeyChecked;
+  private Collection<String> unlinked = List.of();
 
   /**
    * Prepares the changes of one document.
@@ -75,11 +77,16 @@ public final class DocumentApplier {
   }
 
   /**
-   * Hides the following commits from the change feed, which had them before the document was
-   * evicted.
+   * Sets whether the following commits are hidden from the change feed, which had them before the
+   * document was evicted.
    */
-  public void logAsReturn() {
-    kind = LogEntry.Kind.RETURN;
+  public void logAsReturn(boolean isReturn) {
+    kind = isReturn ? LogEntry.Kind.RETURN : LogEntry.Kind.DOCUMENT;
+  }
+
+  /** Names fields that change with the next commit, although it does not link to them. */
+  public void alsoChange(Collection<String> fields) {
+    unlinked = fields;
   }
 
   public DocumentState state() {
@@ -122,6 +129,12 @@ public final class DocumentApplier {
     for (DagLink link : composite.links()) {
       names.add(link.name());
     }
+    for (String name : unlinked) {
+      if (!names.contains(name)) {
+        names.add(name);
+      }
+    }
+    unlinked = List.of();
     Collections.sort(names);
     SortedMap<String, Bytes> after = values();
     LogEntry entry =

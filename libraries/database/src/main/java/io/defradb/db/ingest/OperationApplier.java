@@ -1,6 +1,7 @@
 package io.defradb.db.ingest;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.BlockMerger;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.StoredDocument;
@@ -192,13 +193,15 @@ final class OperationApplier {
       Map<String, Value> key,
       Found found,
       Map<String, Value> changes) {
+    BlockMerger merger = transaction.merger();
+    merger.select(collection.version().collectionId(), found.docId()); // a summary may have had it
     return writer.updateOnce(
         collection.version(),
         new DocumentWriter.FreeKey(key, found.generation(), found.docId()),
         changes,
         increments(operation, collection),
         operation.recordId(),
-        transaction.merger()::isApplied);
+        merger::isApplied);
   }
 
   /** Returns the values that differ from the stored ones, in a map that the caller may change. */

@@ -6,6 +6,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -26,6 +27,9 @@ import java.util.TreeMap;
  * history.
  */
 public final class Ancestry {
+  /** The message of the error for a missing history. Callers recognize the cause by it. */
+  public static final String INCOMPLETE = "the keeper lacks the document's history";
+
   private Ancestry() {}
 
   /**
@@ -44,10 +48,12 @@ public final class Ancestry {
     TreeMap<Long, LogEntry> open = new TreeMap<>();
     heads.forEach(head -> add(head, docId, commits, open));
     DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
+    HistoryCut cut = markers.cut();
     if (open.isEmpty()
         || !heads.stream().allMatch(merger::isApplied)
         || commits.tip(collection, docId).isEmpty()
-        || (markers.cut() != null && open.lastKey() > markers.number(MarkerIndex.PROMISE))) {
+        || (cut != null
+            && (cut.isSummarized() || open.lastKey() > markers.number(MarkerIndex.PROMISE)))) {
       throw incomplete();
     }
     Set<Cid> asked = new HashSet<>(blocks);
@@ -95,6 +101,6 @@ public final class Ancestry {
   }
 
   private static DefraException incomplete() {
-    return new DefraException(ErrorCode.BLOCK_NOT_FOUND, "the keeper lacks the document's history");
+    return new DefraException(ErrorCode.BLOCK_NOT_FOUND, INCOMPLETE);
   }
 }

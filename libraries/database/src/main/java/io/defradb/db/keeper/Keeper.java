@@ -91,7 +91,9 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
                 : null;
         if (tip != null) {
           DocumentMarkers markers = write.markers().of(collection.collectionId(), claim.docId());
-          long seq = own == null && markers.cut() == null ? tip.seq() : 0;
+          // Without a promise the caller would store fingerprints, which a summary makes needless.
+          HistoryCut cut = markers.cut();
+          long seq = own == null && (cut == null || cut.isSummarized()) ? tip.seq() : 0;
           if (seq > markers.number(MarkerIndex.PROMISE)) {
             markers.put(MarkerIndex.PROMISE, seq);
           }

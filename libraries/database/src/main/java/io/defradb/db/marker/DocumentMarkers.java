@@ -8,8 +8,11 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
+import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the markers of one document in a transaction. Not thread-safe. */
@@ -130,6 +133,19 @@ public final class DocumentMarkers {
 
   public void deleteFingerprint(Cid block) {
     overlay.delete(ColumnFamilies.INDEX, fingerprintKey(block));
+  }
+
+  /** Deletes the records that a keeper has found blocks to be {@link #NEW}. */
+  public void deleteVerdicts() {
+    List<byte[]> keys = new ArrayList<>();
+    try (Cursor stored = overlay.cursor(ColumnFamilies.INDEX, fingerprints())) {
+      while (stored.next()) {
+        if (new ByteSource(stored.value()).varint() == NEW) {
+          keys.add(stored.key());
+        }
+      }
+    }
+    keys.forEach(key -> overlay.delete(ColumnFamilies.INDEX, key));
   }
 
   /** Returns the keys of all fingerprints. */

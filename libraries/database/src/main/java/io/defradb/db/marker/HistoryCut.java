@@ -6,6 +6,7 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.HashMap;
 import java.util.List;
@@ -25,6 +26,9 @@ import java.util.TreeMap;
  * @param isDelivered whether Kafka had all removed commits
  * @param first the oldest stored commit below the removed ones. It can be unreachable from the
  *     current heads
+ * @param sums the encoded {@link io.defradb.db.summary.CounterSum}s by field name. They include all
+ *     removed increments
+ * @param isSummarized whether a summary has replaced commits, which this node then never had
  */
 public record HistoryCut(
     long firstSeq,
@@ -32,10 +36,12 @@ public record HistoryCut(
     List<Cid> frontier,
     long frontierSeq,
     boolean isDelivered,
-    List<Cid> first) {
+    List<Cid> first,
+    Map<String, Bytes> sums,
+    boolean isSummarized) {
   /** Returns the cut before the first removal. */
   public static HistoryCut beginningAt(long seq) {
-    return new HistoryCut(seq, Map.of(), List.of(), 0, true, List.of());
+    return new HistoryCut(seq, Map.of(), List.of(), 0, true, List.of(), Map.of(), false);
   }
 
   /** Returns whether a block with this delta may have been removed without a fingerprint. */
@@ -63,12 +69,10 @@ public record HistoryCut(
   byte[] encode() {
     var out = new ByteSink().varint(horizon.size());
     new TreeMap<>(horizon).forEach((chain, height) -> out.text(chain).varint(height));
-    return out.varint(firstSeq)
-        .cids(frontier)
-        .varint(frontierSeq)
-        .bool(isDelivered)
-        .cids(first)
-        .toBytes();
+    out.varint(firstSeq).cids(frontier).varint(frontierSeq).bool(isDelivered).cids(first);
+    out.varint(sums.size());
+    new TreeMap<>(sums).forEach((field, sum) -> out.text(field).prefixed(sum));
+    return out.bool(isSummarized).toBytes();
   }
 
   static HistoryCut decode(byte[] stored) {
@@ -83,6 +87,16 @@ public record HistoryCut(
         in.cids(),
         in.varint(),
         in.bool(),
-        in.isAtEnd() ? List.of() : in.cids());
+        in.isAtEnd() ? List.of() : in.cids(),
+        readSums(in),
+        !in.isAtEnd() && in.bool());
+  }
+
+  private static Map<String, Bytes> readSums(ByteSource in) {
+    Map<String, Bytes> sums = new HashMap<>();
+    for (int i = in.isAtEnd() ? 0 : in.count(); i > 0; i--) {
+      sums.put(in.text(), in.prefixed());
+    }
+    return sums;
   }
 }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the commit with which a document has reached this node. */
 public final class FirstCommit {
@@ -29,11 +30,16 @@ public final class FirstCommit {
    */
   public static Optional<LogEntry> entry(
       Transaction transaction, CollectionVersion collection, DocId docId) {
-    CommitReader commits = transaction.commits();
-    List<Cid> parents = new ArrayList<>();
-    commits.tip(collection, docId).ifPresent(tip -> parents.addAll(tip.heads()));
-    HistoryCut cut =
-        parents.isEmpty() ? null : transaction.markers().of(collection.collectionId(), docId).cut();
+    List<Cid> heads =
+        transaction.commits().tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
+    return entry(
+        transaction.commits(),
+        heads,
+        heads.isEmpty() ? null : transaction.markers().of(collection.collectionId(), docId).cut());
+  }
+
+  static Optional<LogEntry> entry(CommitReader commits, List<Cid> heads, @Nullable HistoryCut cut) {
+    List<Cid> parents = new ArrayList<>(heads);
     if (cut != null) {
       if (cut.first().isEmpty()) {
         return Optional.empty(); // the oldest commit above the cut is not the first

@@ -1,6 +1,7 @@
 package io.defradb.db.merge;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.summary.DocumentSummary;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param assumedAuthor the author assumed for unsigned commits: the peer, as far as it is
  *     authenticated; or the node itself if the document's owner fetches it, which skips the
  *     permission checks
+ * @param summary if not {@code null}, it is merged instead of the commit, which then may follow
  */
 public record MergeRequest(
     String collectionId,
@@ -27,7 +29,18 @@ public record MergeRequest(
     Cid cid,
     String peerId,
     Map<Cid, Bytes> fetched,
-    Principal assumedAuthor) {
+    Principal assumedAuthor,
+    @Nullable DocumentSummary summary) {
+  /** Creates a request without a summary. */
+  public MergeRequest(
+      String collectionId,
+      @Nullable DocId docId,
+      Cid cid,
+      String peerId,
+      Map<Cid, Bytes> fetched,
+      Principal assumedAuthor) {
+    this(collectionId, docId, cid, peerId, fetched, assumedAuthor, null);
+  }
 
   /** Creates a request from an unauthenticated peer. */
   public MergeRequest(
@@ -47,10 +60,15 @@ public record MergeRequest(
   }
 
   MergeRequest ofDocument(@Nullable DocId actual) {
-    return new MergeRequest(collectionId, actual, cid, peerId, fetched, assumedAuthor);
+    return new MergeRequest(collectionId, actual, cid, peerId, fetched, assumedAuthor, summary);
+  }
+
+  /** Returns the request to merge a summary with the fetched blocks. */
+  public MergeRequest with(DocumentSummary merged) {
+    return new MergeRequest(collectionId, docId, cid, peerId, fetched, assumedAuthor, merged);
   }
 
   public MergeRequest broughtBy(Principal known) {
-    return new MergeRequest(collectionId, docId, cid, peerId, fetched, known);
+    return new MergeRequest(collectionId, docId, cid, peerId, fetched, known, summary);
   }
 }

@@ -64,11 +64,16 @@ final class MergeSource {
     this.removed = new RemovedCommits(catalog, stored);
   }
 
-  /** Begins the merge of a commit, with the blocks that were fetched for it. */
-  void begin(CollectionVersion collection, Cid tip, Map<Cid, Bytes> blocks) {
+  /** Begins a merge, with the blocks that were fetched for it. */
+  void begin(Map<Cid, Bytes> blocks) {
     fetched = blocks;
     absent.clear();
     newDocument = null;
+  }
+
+  /** Begins the merge of a commit, with the blocks that were fetched for it. */
+  void begin(CollectionVersion collection, Cid tip, Map<Cid, Bytes> blocks) {
+    begin(blocks);
     findAbsent(collection, tip);
     Bytes raw = raw(tip);
     if (raw != null && BlockCodec.isCommit(raw.unsafeArray())) {

@@ -7,6 +7,7 @@ import io.defradb.db.Database;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
+import io.defradb.db.summary.DocumentSummary;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
@@ -15,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -78,6 +80,10 @@ final class MergeTransactions {
 
   /** Merges a request with its whole history, in as many transactions as that takes. */
   MergeOutcome mergeAlone(MergeRequest request, SenderRights rights) {
+    DocumentSummary summary = request.summary();
+    if (summary != null) {
+      return ConflictRetry.OWN.run(() -> mergeSummary(request, summary, rights));
+    }
     Deque<Cid> left = new ArrayDeque<>(List.of(request.cid()));
     List<MergeOutcome.Refusal> refusals = new ArrayList<>();
     var authorization = new HistoryAuthorization();
@@ -104,6 +110,33 @@ final class MergeTransactions {
         var all = new MergeOutcome.Applied(commits, List.of(), applied.violations());
         return refusals.isEmpty() ? all : new MergeOutcome.Refused(all, refusals);
       }
+    }
+  }
+
+  /** Merges a summary completely, or stores nothing. */
+  private MergeOutcome mergeSummary(
+      MergeRequest request, DocumentSummary summary, SenderRights rights) {
+    String peerId = request.peerId();
+    try (Transaction transaction = database.begin(new Origin.Remote(peerId))) {
+      CollectionVersion collection =
+          MergeQueue.collection(transaction.catalog(), request.collectionId());
+      MergeOutcome outcome =
+          transaction
+              .merger()
+              .mergeSummary(
+                  collection,
+                  Objects.requireNonNull(request.docId()),
+                  summary,
+                  request.fetched(),
+                  admissions
+                      .begin(transaction, peerId, rejections)
+                      .admit(request, collection, rights),
+                  () -> {});
+      rights.requireComplete();
+      if (outcome instanceof MergeOutcome.Applied) {
+        transaction.commit();
+      }
+      return outcome;
     }
   }
 

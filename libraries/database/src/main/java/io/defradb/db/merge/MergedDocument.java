@@ -21,11 +21,13 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies commits received from peers to one local document during a merge. Not thread-safe. */
@@ -40,6 +42,9 @@ final class MergedDocument {
   private final FieldBlocks fields;
   private final FieldConflicts conflicts;
   private final FieldReplay history;
+
+  /** Whether the commits are those of a summary, whose parents may be missing. */
+  private boolean isSummarized;
 
   MergedDocument(
       MergeContext context, ApplyContext target, CollectionVersion collection, DocId docId) {
@@ -60,7 +65,7 @@ final class MergedDocument {
         new DocumentApplier(
             target, collection, docId, key, stored == null ? null : DocumentRecord.decode(stored));
     if (context.source().pruned().isReturning()) {
-      applier.logAsReturn();
+      applier.logAsReturn(true);
     }
   }
 
@@ -83,6 +88,43 @@ final class MergedDocument {
       replay();
     }
     return applier.finish(cid, composite, blocks, signer, conflicts.list());
+  }
+
+  /**
+   * Applies a commit of a summary, without its parents.
+   *
+   * @param isConcurrent whether the values that it displaces are conflicts
+   * @param correction runs before the commit is logged, and returns the fields that it has changed
+   */
+  LogEntry.Op applySummarized(
+      Cid cid, Block composite, boolean isConcurrent, Supplier<Collection<String>> correction) {
+    requireOwn(composite);
+    isSummarized = true;
+    List<Commit.Encoded> blocks = new ArrayList<>();
+    conflicts.clear();
+    for (DagLink link : composite.links()) {
+      if (needsHistory(link.name()) || context.source().isApplied(link.cid())) {
+        applyChain(link, cid, blocks);
+      } else {
+        Block block = context.source().requireBlock(link.cid());
+        fields.checkProtection(link.name(), block, true);
+        applyField(link.name(), link.cid(), block, cid, blocks);
+      }
+    }
+    String signer = context.store(cid, composite, blocks);
+    replay();
+    applier.alsoChange(correction.get());
+    return applier.finish(
+        cid, composite, blocks, signer, isConcurrent ? conflicts.list() : List.of());
+  }
+
+  /** Returns whether the blocks of a field are applied only after their parents. */
+  private boolean needsHistory(String name) {
+    return !isSummarized || collection.field(name).filter(StoredFields::isFloatCounter).isPresent();
+  }
+
+  DocumentApplier applier() {
+    return applier;
   }
 
   /**
@@ -140,8 +182,10 @@ final class MergedDocument {
       String name, Cid cid, Block block, Cid composite, List<Commit.Encoded> blocks) {
     fields.requireField(name, block.delta());
     int number = StoredFields.number(collection, name);
-    context.requireHeight(
-        collection, block, number < 0 ? HeadSet.EMPTY : applier.state().heads(number));
+    if (needsHistory(name)) {
+      context.requireHeight(
+          collection, block, number < 0 ? HeadSet.EMPTY : applier.state().heads(number));
+    }
     context.store(cid, block, blocks);
     context.noteCommitOf(cid, composite);
     Bytes plain = context.value(block);
@@ -151,7 +195,7 @@ final class MergedDocument {
     } else if (SealedBlocks.isSealed(block)) {
       plain = fields.plain(block);
     }
-    if (number >= 0 && !block.heads().isEmpty() && isUnset(number)) {
+    if (number >= 0 && !block.heads().isEmpty() && isUnset(number) && needsHistory(name)) {
       replayed.add(number); // the blocks below arrived before the collection had the field
     }
     DocumentRecord.Field current = number < 0 ? null : field(number);

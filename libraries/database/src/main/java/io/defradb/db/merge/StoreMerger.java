@@ -13,8 +13,11 @@ import io.defradb.db.UnappliedField;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.db.secret.FieldKeys;
+import io.defradb.db.summary.DocumentSummary;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
@@ -149,6 +152,29 @@ public final class StoreMerger implements BlockMerger {
     source.begin(collection, tip, fetched);
     return new PlannedMerge(context, target, reader, local, collection, tip)
         .run(source.pruned().isReturning() ? AcceptedHistory.RETURNING : admission, commitsMax);
+  }
+
+  @Override
+  public MergeOutcome mergeSummary(
+      CollectionVersion collection,
+      DocId docId,
+      DocumentSummary summary,
+      Map<Cid, Bytes> fetched,
+      CommitAdmission admission,
+      Runnable onInexact) {
+    source.begin(fetched);
+    if (select(collection.collectionId(), docId).isErased()) {
+      return new MergeOutcome.Applied(0, List.of(), List.of());
+    }
+    return new SummaryMerge(this, reader, context, target, collection, docId, summary)
+        .run(fetched.keySet(), admission, onInexact);
+  }
+
+  @Override
+  public @Nullable DocumentRecord record(CollectionVersion collection, DocId docId) {
+    byte[] key = DocumentKey.of(target.catalog().shortId(collection.collectionId()), docId);
+    byte[] stored = key == null ? null : target.overlay().get(ColumnFamilies.STATE, key);
+    return stored == null ? null : DocumentRecord.decode(stored);
   }
 
   @Override

@@ -7,6 +7,8 @@ import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.log.CommitPack;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.HistoryCut;
+import io.defradb.db.summary.CounterSums;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,11 +28,19 @@ import org.jspecify.annotations.Nullable;
 public final class HistoryRemoval {
   private final LogRemoval log;
   private final DocumentMarkers markers;
+  private final DocumentRecord record;
+  private final CounterSums counters;
   private final LongConsumer onRemoved;
   private final Set<Cid> heads = new HashSet<>();
 
   HistoryRemoval(
-      LogRemoval log, DocumentMarkers markers, DocumentRecord record, LongConsumer onRemoved) {
+      LogRemoval log,
+      DocumentMarkers markers,
+      DocumentRecord record,
+      CounterSums counters,
+      LongConsumer onRemoved) {
+    this.record = record;
+    this.counters = counters;
     this.log = log;
     this.markers = markers;
     this.onRemoved = onRemoved;
@@ -53,11 +63,15 @@ public final class HistoryRemoval {
     List<Long> kept = new ArrayList<>();
     Set<Cid> below = new HashSet<>(before.first());
     Set<Cid> removed = new HashSet<>();
+    Map<String, Bytes> sums = null;
     for (long seq : seqs) {
       LogRemoval.Stored value = log.read(seq);
       if (value == null || !Collections.disjoint(heads, value.pack().cids())) {
         kept.add(seq);
         continue;
+      }
+      if (sums == null) { // while their blocks are still stored
+        sums = CounterSums.encode(counters.of(record, markers.cut()));
       }
       CommitPack pack = value.pack();
       for (int place = 0; place < pack.size(); place++) {
@@ -75,7 +89,7 @@ public final class HistoryRemoval {
       log.remove(value);
       onRemoved.accept(seq);
     }
-    if (kept.size() < seqs.size()) {
+    if (sums != null) {
       Tip newer = promised != null && promised.seq() > before.frontierSeq() ? promised : null;
       below.removeAll(removed);
       markers.put(
@@ -85,7 +99,9 @@ public final class HistoryRemoval {
               newer == null ? before.frontier() : newer.heads(),
               newer == null ? before.frontierSeq() : newer.seq(),
               before.isDelivered() && isDelivered,
-              log.oldestCommit(below).stream().toList()));
+              log.oldestCommit(below).stream().toList(),
+              sums,
+              before.isSummarized()));
     }
     return kept;
   }

@@ -19,6 +19,7 @@ import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.merge.DeferredFields;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.summary.CounterSums;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
@@ -139,6 +140,7 @@ public final class Removal {
                     log,
                     target.markers().of(collection.collectionId(), docId),
                     DocumentRecord.decode(stored),
+                    new CounterSums(transaction, collection),
                     seq -> floors.merge(collection.collectionId(), seq, Math::max)));
   }
 

@@ -197,6 +197,7 @@ final class CollectionRetention {
   private void probe(CollectionVersion collection, long round) {
     if (round >= probeRound && !policy.keepers().isEmpty()) {
       probeRound = round + PROBE_ROUNDS;
+      proposals.clear(); // a restored keeper may never get these heads again
       context
           .peers()
           .confirm(policy, new ConfirmationRequest(collection.collectionId(), "", true, List.of()))

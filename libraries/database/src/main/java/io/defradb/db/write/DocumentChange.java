@@ -206,7 +206,7 @@ final class DocumentChange {
     long height = heads.nextHeight();
     Delta delta;
     if (field.crdt().isCounter()) {
-      long nonce = style.nonces().getAsLong();
+      long nonce = style.nonces().applyAsLong(height);
       delta = new Delta.Counter(docId, name, height, nonce, style.versionId(), data);
     } else {
       delta = new Delta.Lww(docId, name, height, style.versionId(), data);

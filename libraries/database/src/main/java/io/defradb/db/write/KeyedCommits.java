@@ -56,13 +56,13 @@ record KeyedCommits(
       NewCommit first =
           commit(
               withPlaceholders(key),
-              new CommitStyle(collection.versionId(), isSigned, false, () -> 0));
+              new CommitStyle(collection.versionId(), isSigned, false, height -> 0));
       return isAlone ? List.of(first) : List.of(first, last);
     }
     Set<String> names = new HashSet<>(key.keySet());
     names.addAll(initial.keySet());
     long nonce = InitialCounters.nonce(initial);
-    var shared = new CommitStyle(oldestVersionWith(names), false, false, () -> nonce);
+    var shared = new CommitStyle(oldestVersionWith(names), false, false, height -> nonce);
     return List.of(commit(key, shared), commit(initial, shared), last);
   }
 

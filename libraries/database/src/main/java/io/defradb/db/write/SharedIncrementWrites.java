@@ -48,7 +48,8 @@ record SharedIncrementWrites(StoreWriter writer, BlockFactory blocks) {
             amounts,
             recordId,
             writer.keyedCommits(collection, EncryptionChoice.NONE)::oldestVersionWith);
-    if (isApplied.test(shared.increment().made().cid())) {
+    if (shared.increment().fields().stream()
+        .allMatch(field -> isApplied.test(field.made().cid()))) {
       if (!changes.isEmpty()) {
         writer.update(collection, docId, changes);
       }

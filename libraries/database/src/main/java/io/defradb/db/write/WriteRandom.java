@@ -1,8 +1,10 @@
 package io.defradb.db.write;
 
+import io.defradb.db.summary.RunNonce;
 import io.defradb.document.DocId;
 import java.nio.ByteBuffer;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -12,6 +14,11 @@ import java.util.random.RandomGenerator;
 public interface WriteRandom {
   /** Returns the nonce for incrementing an existing counter: 0 to 2^63 - 2. */
   long counterNonce();
+
+  /** Returns the nonce of an increment at a height of its counter. */
+  default long counterNonce(long height) {
+    return counterNonce();
+  }
 
   /** Returns 32 bytes for one document, field or collection. */
   byte[] encryptionKey(DocId docId, String fieldName);
@@ -24,8 +31,18 @@ public interface WriteRandom {
     return UUID.randomUUID();
   }
 
+  /** Returns the values for one open store, whose increments are one {@link RunNonce run}. */
   static WriteRandom of(RandomGenerator random) {
     return new WriteRandom() {
+      private final AtomicLong run = new AtomicLong();
+
+      @Override
+      public long counterNonce(long height) {
+        long nonce = counterNonce();
+        run.compareAndSet(0, nonce);
+        return height > RunNonce.FIRST_HEIGHTS ? RunNonce.of(run.get(), nonce) : nonce;
+      }
+
       @Override
       public long counterNonce() {
         return random.nextLong(Long.MAX_VALUE);

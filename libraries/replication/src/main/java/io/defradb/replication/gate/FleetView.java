@@ -1,6 +1,7 @@
 package io.defradb.replication.gate;
 
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
@@ -75,7 +76,8 @@ final class FleetView extends PeerView {
   }
 
   /**
-   * Also serves the commits that the peer has delivered or signed, but none that is not applied.
+   * Also serves the commits that the peer may fetch back, and to a hub all received commits, which
+   * it may have lost. It serves no commit that is not applied.
    */
   @Override
   boolean isInScope(Cid block) {
@@ -86,7 +88,8 @@ final class FleetView extends PeerView {
     var chain = new Chain(LoggedCollection.id(transaction, entry), entry.docId());
     return hasDelivered(entry)
         || entry.seq() <= lastShared.computeIfAbsent(chain, this::lastSharedSeq)
-        || hasSigned(entry);
+        || mayFetchBack(entry)
+        || (isHub() && entry.origin() instanceof Origin.Remote);
   }
 
   private long lastSharedSeq(Chain chain) {

@@ -41,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * only the scope is checked. Not thread-safe.
  */
 public abstract sealed class PeerView permits OpenView, FleetView {
+  private static final int UNSIGNED_HEIGHT_MAX = 2;
+
   final Transaction transaction;
   final PeerId peer;
   final PeerRules rules;
@@ -261,7 +263,9 @@ public abstract sealed class PeerView permits OpenView, FleetView {
         && (hasDelivered(entry)
             || ((docId == null
                     ? scope.isWhole()
-                    : entry.seq() <= scope.lastSharedSeq(docId) || mayWrite(collection, docId))
+                    : entry.seq() <= scope.lastSharedSeq(docId)
+                        || mayWrite(collection, docId)
+                        || hasSigned(entry))
                 && passesPolicy(collection, docId)));
   }
 
@@ -350,10 +354,35 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     return rules.members().sharesRights(peer);
   }
 
+  /** Returns whether the peer is a hub of this node's fleet. */
+  public boolean isHub() {
+    return rules.members().isHub(peer);
+  }
+
   /** Returns whether the commit of a log entry has come from the peer. */
   public boolean hasDelivered(LogEntry entry) {
     return entry.origin() instanceof Origin.Remote remote
         && remote.peerId().equals(peer.toString());
+  }
+
+  /** Returns whether the peer has delivered or signed the commit of a log entry. */
+  public boolean hasContributed(LogEntry entry) {
+    return hasDelivered(entry) || hasSigned(entry);
+  }
+
+  /**
+   * Returns whether the peer may fetch a commit back that it has contributed. The first commits of
+   * a key have no signature, so every writer of the document may fetch them.
+   */
+  public boolean mayFetchBack(LogEntry entry) {
+    DocId docId = entry.docId();
+    return hasContributed(entry)
+        || (docId != null
+            && entry.signer() == null
+            && entry.height() <= UNSIGNED_HEIGHT_MAX
+            && collection(LoggedCollection.id(transaction, entry))
+                .filter(it -> mayWrite(it, docId))
+                .isPresent());
   }
 
   boolean hasSigned(LogEntry entry) {

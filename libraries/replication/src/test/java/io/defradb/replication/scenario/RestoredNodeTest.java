@@ -141,6 +141,29 @@ class RestoredNodeTest {
   }
 
   @Test
+  void givenARestoredRelay_whenTheWriterIsRestoredToo_thenItsCommitsReturnFromTheThirdNode() {
+    begin(Proof.SIGNED, false);
+    SimulatedNode archive = node("archive", false, Proof.SIGNED);
+    hub.replication().setReplicator(archive.asTarget(true));
+    run(15 * 60);
+    copy = edge.disk().copy();
+    SimulatedDisk.Copy copyOfHub = hub.disk().copy();
+    update(edge, "{\"hours\":100}");
+    run(5);
+    edge.kill();
+    hub.kill();
+    hub.disk().restore(copyOfHub);
+    hub.start();
+    run(60);
+
+    edge.disk().restore(copy);
+    edge.start();
+    run(5);
+
+    assertThat(value(edge, "hours")).isEqualTo("120");
+  }
+
+  @Test
   void givenAWriteThatLostAgainstAnotherNodes_thenTheStatusSaysSo() {
     begin(Proof.SIGNED, false);
     run(5);

@@ -6,6 +6,8 @@ import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PolicyMerges;
 import io.defradb.db.merge.Replica;
+import io.defradb.db.summary.DocumentSummary;
+import io.defradb.db.summary.SummaryReader;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.NetworkHost;
@@ -230,9 +232,15 @@ public final class MemoryNode {
     public void noteAncestor(CollectionVersion collection, DocId docId, Cid commit) {}
 
     @Override
-    public CompletionStage<Boolean> classifyBlocks(
+    public CompletionStage<Verdict> classifyBlocks(
         CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
-      return CompletableFuture.completedFuture(false);
+      return CompletableFuture.completedFuture(Verdict.NONE);
+    }
+
+    @Override
+    public CompletionStage<DocumentSummary> summary(
+        CollectionVersion collection, DocId docId, Cid commit, PeerId from, boolean isNewest) {
+      return CompletableFuture.failedFuture(SummaryReader.unavailable());
     }
   }
 }

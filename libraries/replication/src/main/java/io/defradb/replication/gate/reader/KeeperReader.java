@@ -1,5 +1,6 @@
 package io.defradb.replication.gate.reader;
 
+import io.defradb.db.Transaction;
 import io.defradb.db.keeper.Ancestry;
 import io.defradb.db.keeper.Claim;
 import io.defradb.db.keeper.Confirmation;
@@ -8,9 +9,14 @@ import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.keeper.Keeper;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
+import io.defradb.db.merge.FirstCommit;
 import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.summary.DocumentSummary;
+import io.defradb.db.summary.SummaryReader;
+import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -25,6 +31,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,6 +151,47 @@ public final class KeeperReader {
                             docId,
                             isKnown ? heads : List.of(),
                             blocks)));
+  }
+
+  /** Returns the summary of a state that the peer may read, or that it has written. */
+  public CompletionStage<DocumentSummary> summary(
+      PeerAccess caller, String collectionId, SummaryRequest request) {
+    return caller
+        .read(view -> summary(view, require(view, collectionId), request))
+        .thenApply(found -> found.orElseThrow(SummaryReader::unavailable));
+  }
+
+  private static Optional<DocumentSummary> summary(
+      PeerView view, CollectionVersion collection, SummaryRequest request) {
+    Transaction transaction = view.transaction();
+    DocId docId = request.docId();
+    Function<Cid, Optional<LogEntry>> own =
+        cid ->
+            transaction
+                .commits()
+                .entry(cid)
+                .filter(
+                    it ->
+                        docId.equals(it.docId())
+                            && (view.mayFetchBack(it)
+                                || (view.isHub() && it.origin() instanceof Origin.Remote)));
+    long shared = view.scope(collection.collectionId()).lastSharedSeq(docId);
+    long lastSeq =
+        request.blocks().stream()
+            .flatMap(cid -> own.apply(cid).stream())
+            .mapToLong(LogEntry::seq)
+            .reduce(shared, Math::max);
+    if (lastSeq == 0 || !view.mayName(collection.collectionId(), docId)) {
+      return Optional.empty();
+    }
+    Optional<Cid> first = FirstCommit.entry(transaction, collection, docId).map(LogEntry::cid);
+    return Optional.of(new SummaryReader(transaction, collection, request).read(first, lastSeq))
+        .filter(
+            found ->
+                lastSeq == shared
+                    || found.commits().stream().allMatch(cid -> own.apply(cid).isPresent()))
+        // A hub takes only signed commits from a device that does not send the document.
+        .map(found -> shared == 0 && view.isHub() ? found.withoutIncluded() : found);
   }
 
   /** Returns the seconds since each commit was applied; 0 for an unknown commit. */

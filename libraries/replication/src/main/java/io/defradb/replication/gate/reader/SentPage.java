@@ -3,6 +3,7 @@ package io.defradb.replication.gate.reader;
 import io.defradb.db.Catalog;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.ipld.CborReader;
@@ -13,6 +14,8 @@ import io.defradb.replication.LogPosition;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,8 +23,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The commits that a node has received from one peer, in one part of its log. It is encoded as the
- * CBOR array {@code [position, more, [[collection ID, name, DocID, CID]*]]}.
+ * The commits that a node has received from one peer or that the peer has signed, in one part of
+ * its log. It is encoded as the CBOR array {@code [position, more, [[collection ID, name, DocID,
+ * CID]*]]}.
  *
  * @param position the end of the part; only the node that has the log can interpret it
  * @param commits without those that are parents of others in the page
@@ -30,15 +34,20 @@ public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits)
   private static final int ENTRIES_MAX = 10_000;
   private static final int COMMITS_MAX = 256;
 
+  /** The tolerated difference between the clocks of two targets of the peer. */
+  private static final Duration CLOCK_SKEW = Duration.ofMinutes(10);
+
   public SentPage {
     commits = List.copyOf(commits);
   }
 
   /**
-   * Reads the commits that a peer has sent, without the documents that may not be named to it.
+   * Reads the commits that a peer has sent or signed, without the documents that may not be named
+   * to it.
    *
    * @param positions none for the end of the log, or the beginning of the page and optionally its
-   *     end
+   *     end. A third one is the newest that the peer has in any log. It has lost nothing older, so
+   *     only later commits are listed for their signature
    */
   public static SentPage read(PeerView view, List<Bytes> positions) {
     LogReader log = view.transaction().log();
@@ -46,13 +55,19 @@ public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits)
     long limit = positions.size() < 2 ? 0 : LogPosition.seq(positions.get(1), log);
     long newest = limit == 0 ? log.newestSeq() : limit;
     long end = Math.min(newest, last + ENTRIES_MAX);
+    Instant signedFrom =
+        positions.size() < 3 ? Instant.MAX : LogPosition.time(positions.get(2)).minus(CLOCK_SKEW);
     Map<Cid, LogEntry> sent = new LinkedHashMap<>();
     try (LogReader.Entries entries = log.after(last)) {
       for (LogEntry entry = entries.next();
           entry != null && last < end && sent.size() < COMMITS_MAX;
           entry = entries.next()) {
         last = entry.seq();
-        if (entry.cid() != null && view.hasDelivered(entry)) {
+        if (entry.cid() != null
+            && (view.hasDelivered(entry)
+                || (entry.origin() instanceof Origin.Remote
+                    && entry.time().isAfter(signedFrom)
+                    && view.hasContributed(entry)))) {
           entry.heads().forEach(sent::remove);
           sent.put(entry.cid(), entry);
         }

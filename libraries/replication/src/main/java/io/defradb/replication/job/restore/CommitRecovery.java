@@ -9,6 +9,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.LogPosition;
 import io.defradb.replication.gate.reader.SentPage;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.job.replicator.Replicators;
@@ -21,8 +22,10 @@ import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -32,8 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the target of each replicator, after every start of the node, for the commits that it has
- * received from this node, and fetches the missing ones. A node cannot tell whether its store was
- * replaced by an older copy while it was stopped. Thread-safe and non-blocking.
+ * received from this node or that this node has signed, and fetches the missing ones. A node cannot
+ * tell whether its store was replaced by an older copy while it was stopped. Thread-safe and
+ * non-blocking.
  *
  * <p>To keep this cheap, the node stores a position in the log of each target, up to which it has
  * all these commits. An older copy of the store has an older position.
@@ -112,6 +116,20 @@ public final class CommitRecovery implements ConnectionListener {
     return targets.computeIfAbsent(peer, Target::new);
   }
 
+  /**
+   * Returns the newest stored position in the log of any target. This node has lost no commit that
+   * is older, so a hub that it meets for the first time need not list all that it has ever signed.
+   */
+  private Bytes newestPosition() {
+    return database
+        .read(
+            transaction -> transaction.local().list(LocalState.Space.REPLICATOR, new byte[] {'h'}))
+        .stream()
+        .map(entry -> Bytes.wrap(entry.value()))
+        .max(Comparator.comparing(LogPosition::time))
+        .orElse(Bytes.EMPTY);
+  }
+
   /** The recovery from one peer. */
   private final class Target {
     private final PeerId peer;
@@ -132,6 +150,9 @@ public final class CommitRecovery implements ConnectionListener {
 
     /** The end of the peer's log when this run first reached it; {@code null} = not requested. */
     private volatile @Nullable Bytes firstEnd;
+
+    /** The {@link #newestPosition} when the first pass began; {@code null} = it has not begun. */
+    private volatile @Nullable Bytes newest;
 
     private volatile long advancedNanos = host.loop().nanoTime();
 
@@ -207,6 +228,9 @@ public final class CommitRecovery implements ConnectionListener {
 
     private CompletionStage<Boolean> readPages(Bytes end) {
       firstEnd = end;
+      if (newest == null) {
+        newest = newestPosition();
+      }
       return readPages(stored(), end, true);
     }
 
@@ -216,7 +240,7 @@ public final class CommitRecovery implements ConnectionListener {
      */
     private CompletionStage<Boolean> readPages(Bytes position, Bytes end, boolean wasComplete) {
       return sentCommits
-          .between(peer, position, end)
+          .between(peer, position, end, Objects.requireNonNull(newest))
           .thenComposeAsync(
               page ->
                   commitReturn

@@ -4,10 +4,14 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.keeper.Ancestry;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.db.marker.HistoryCut;
+import io.defradb.db.summary.DocumentSummary;
+import io.defradb.db.summary.SummaryReader;
+import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -28,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Asks keepers about the history that this node has removed, and stores their verdicts.
@@ -68,8 +73,8 @@ public final class KeptHistory implements RemovedHistory {
             keepers,
             new KeeperRequest.Below(
                 collection.collectionId(), docId, marker.heads(), List.of(commit)),
-            "")
-        .handle((heights, failure) -> failure == null && heights.get(0) > 0)
+            null)
+        .handle((heights, failure) -> failure == null && !heights.isEmpty() && heights.get(0) > 0)
         .thenComposeAsync(
             isOld -> {
               if (!isOld) {
@@ -93,7 +98,7 @@ public final class KeptHistory implements RemovedHistory {
   }
 
   @Override
-  public CompletionStage<Boolean> classifyBlocks(
+  public CompletionStage<Verdict> classifyBlocks(
       CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
     var turn = new CompletableFuture<Boolean>();
     return Objects.requireNonNullElse(
@@ -108,7 +113,7 @@ public final class KeptHistory implements RemovedHistory {
             });
   }
 
-  private CompletionStage<Boolean> classifyNow(
+  private CompletionStage<Verdict> classifyNow(
       CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable) {
     try (Transaction transaction = database.begin(true)) {
       BlockMerger merger = transaction.merger();
@@ -120,17 +125,45 @@ public final class KeptHistory implements RemovedHistory {
                   cid -> !merger.isApplied(cid) && forgotten.cutHeight(cid) == DocumentMarkers.NONE)
               .limit(KeeperRequest.BLOCKS_MAX)
               .toList();
+      if (cut != null
+          && cut.frontier().isEmpty()
+          && open.stream().anyMatch(possiblyPruned::contains)) {
+        return CompletableFuture.completedFuture(Verdict.UNKNOWN);
+      }
       if (cut == null || cut.frontier().isEmpty() || open.isEmpty()) {
         return CompletableFuture.completedFuture(
-            !possiblyPruned.isEmpty() || unavailable.stream().anyMatch(merger::isApplied));
+            verdict(!possiblyPruned.isEmpty() || unavailable.stream().anyMatch(merger::isApplied)));
       }
       var question =
           new KeeperRequest.Below(collection.collectionId(), docId, cut.frontier(), open);
-      return ask(returns.keepers(collection), question, "")
+      return ask(returns.keepers(collection), question, null)
           .thenApplyAsync(
-              heights -> ConflictRetry.OWN.run(() -> store(question, cut, heights, possiblyPruned)),
+              heights ->
+                  heights.isEmpty()
+                      ? Verdict.UNKNOWN
+                      : verdict(
+                          ConflictRetry.OWN.run(
+                              () -> store(question, cut, heights, possiblyPruned))),
               returns.workers());
     }
+  }
+
+  private static Verdict verdict(boolean isStored) {
+    return isStored ? Verdict.STORED : Verdict.NONE;
+  }
+
+  @Override
+  public CompletionStage<DocumentSummary> summary(
+      CollectionVersion collection, DocId docId, Cid commit, PeerId from, boolean isNewest) {
+    if (!returns.host().peers().protocols(from).contains(KeeperRequest.PROTOCOL)) {
+      return CompletableFuture.failedFuture(SummaryReader.unavailable());
+    }
+    String id = collection.collectionId();
+    SummaryRequest request =
+        database.read(transaction -> SummaryRequest.of(transaction, id, docId, commit, isNewest));
+    return client
+        .send(new PeerAddresses(from, List.of()), new KeeperRequest.Summary(id, request))
+        .thenApply(DocumentSummary::read);
   }
 
   private boolean store(
@@ -157,22 +190,31 @@ public final class KeptHistory implements RemovedHistory {
     }
   }
 
-  /** Returns the response of the first keeper that has the history. */
+  /**
+   * Returns the response of the first keeper that has the history. It is empty if there is no
+   * keeper, or if none has the history and one has said so.
+   */
   private CompletionStage<List<Long>> ask(
-      List<PeerAddresses> keepers, KeeperRequest.Below question, String lastError) {
+      List<PeerAddresses> keepers, KeeperRequest.Below question, @Nullable String error) {
+    boolean isLacking = error != null && error.contains(Ancestry.INCOMPLETE);
     if (keepers.isEmpty()) {
-      return CompletableFuture.failedFuture(
-          new DefraException(
-              ErrorCode.UNAVAILABLE,
-              "the commit is older than the history that the receiving node has kept, and waits for a keeper: "
-                  + lastError,
-              "DocID",
-              question.docId()));
+      return error == null || isLacking
+          ? CompletableFuture.completedFuture(List.of())
+          : CompletableFuture.failedFuture(
+              new DefraException(
+                  ErrorCode.UNAVAILABLE,
+                  "the commit is older than the history that the receiving node has kept, and waits for a keeper: "
+                      + error,
+                  "DocID",
+                  question.docId()));
     }
     return client
         .numbers(keepers.get(0), question, question.blocks().size())
         .exceptionallyCompose(
             failure ->
-                ask(keepers.subList(1, keepers.size()), question, KeeperClient.describe(failure)));
+                ask(
+                    keepers.subList(1, keepers.size()),
+                    question,
+                    isLacking ? error : KeeperClient.describe(failure)));
   }
 }

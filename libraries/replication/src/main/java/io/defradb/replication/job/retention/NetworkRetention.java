@@ -181,7 +181,9 @@ public record NetworkRetention(
       String id = collection.collectionId();
       if ((names.isEmpty() || names.contains(collection.name()))
           && !pushed.contains(id)
-          && transaction.markers().hasCuts(id)) {
+          && transaction.markers().hasCuts(id)
+          && new RetentionRecords(transaction, collection).get(RetentionRecords.Figure.CUT_COMMITS)
+              > 0) {
         List<PeerId> keepers =
             new RetentionRecords(transaction, collection)
                 .keepers().stream().map(name -> KeeperClient.parse(name).id()).toList();

@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
  *
  * <p>A request is a CBOR array. With a position in the log, the response is the next {@link
  * SentPage}; an empty position is the beginning. Without one, it has only the position of the end.
- * A second position ends the pages there, if the log has it.
+ * A second position ends the pages there, if the log has it. A third one also selects the commits
+ * that the caller has signed, see {@link SentPage#read}.
  */
 public record SentCommits(RpcClient client)
     implements ProtocolServer.OfRequests<PeerAccess, List<Bytes>> {
@@ -29,9 +30,13 @@ public record SentCommits(RpcClient client)
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
-  /** Requests the page after a position, at most up to {@code end}. Fails like a call. */
-  public CompletionStage<SentPage> between(PeerId peer, Bytes position, Bytes end) {
-    return call(peer, new CborWriter(48).arrayHeader(2).bytes(position).bytes(end));
+  /**
+   * Requests the page after a position, at most up to {@code end}. Fails like a call.
+   *
+   * @param newest the newest position that this node has in the log of any peer; may be empty
+   */
+  public CompletionStage<SentPage> between(PeerId peer, Bytes position, Bytes end, Bytes newest) {
+    return call(peer, new CborWriter(64).arrayHeader(3).bytes(position).bytes(end).bytes(newest));
   }
 
   /** Requests the position of the end of the peer's log. Fails with the errors of a call. */
@@ -62,6 +67,6 @@ public record SentCommits(RpcClient client)
 
   private static List<Bytes> positions(Bytes request) {
     var in = new CborReader(request.unsafeArray(), 0, request.length());
-    return IntStream.range(0, Math.min(in.arrayHeader(), 2)).mapToObj(i -> in.bytes()).toList();
+    return IntStream.range(0, Math.min(in.arrayHeader(), 3)).mapToObj(i -> in.bytes()).toList();
   }
 }

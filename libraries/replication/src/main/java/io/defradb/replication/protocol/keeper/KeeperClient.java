@@ -75,7 +75,10 @@ public record KeeperClient(Host host) {
    */
   public CompletionStage<ByteSource> send(PeerAddresses peer, KeeperRequest request) {
     Bytes message = Bytes.wrap(request.encode().toBytes());
-    Duration timeout = request instanceof KeeperRequest.Below ? HISTORY_TIMEOUT : TIMEOUT;
+    Duration timeout =
+        request instanceof KeeperRequest.Below || request instanceof KeeperRequest.Summary
+            ? HISTORY_TIMEOUT
+            : TIMEOUT;
     return host.connect(peer)
         .thenCompose(connection -> connection.open(List.of(KeeperRequest.PROTOCOL)))
         .thenCompose(

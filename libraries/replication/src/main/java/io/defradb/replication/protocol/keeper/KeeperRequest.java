@@ -6,6 +6,7 @@ import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -128,6 +129,18 @@ public sealed interface KeeperRequest {
     }
   }
 
+  /** Asks for the summary of a document. */
+  record Summary(String collectionId, SummaryRequest request) implements KeeperRequest {
+    private static final int KIND = 4;
+
+    @Override
+    public ByteSink encode() {
+      var out = new ByteSink().octet(KIND).text(collectionId);
+      ChainCodec.write(out, request.docId());
+      return out.bool(request.isCut()).varint(request.height()).cids(request.blocks());
+    }
+  }
+
   /** Decodes a request. Throws a {@code DefraException} if it is malformed. */
   static KeeperRequest decode(Bytes message) {
     var in = new ByteSource(message.unsafeArray());
@@ -135,6 +148,10 @@ public sealed interface KeeperRequest {
       case Confirm.KIND -> Confirm.read(in);
       case Below.KIND -> new Below(in.text(), ChainCodec.docId(in), in.cids(), in.cids());
       case Ages.KIND -> new Ages(in.text(), in.cids());
+      case Summary.KIND ->
+          new Summary(
+              in.text(),
+              new SummaryRequest(ChainCodec.docId(in), in.bool(), in.varint(), in.cids()));
       default -> throw ChainCodec.fault();
     };
   }

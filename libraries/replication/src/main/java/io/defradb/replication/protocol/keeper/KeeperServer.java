@@ -48,6 +48,11 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher)
           .confirm(caller, confirm.request(), confirm.position())
           .thenCompose(result -> fetchLost(caller.peer(), confirm, result));
     }
+    if (request instanceof KeeperRequest.Summary summary) {
+      return reader
+          .summary(caller, summary.collectionId(), summary.request())
+          .thenApply(found -> found.write(new ByteSink().text("")));
+    }
     return (request instanceof KeeperRequest.Below below
             ? reader.heights(
                 caller, below.collectionId(), below.docId(), below.heads(), below.blocks())

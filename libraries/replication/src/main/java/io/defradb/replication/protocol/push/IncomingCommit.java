@@ -5,6 +5,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.document.DocId;
 import io.defradb.error.Causes;
@@ -69,6 +70,8 @@ final class IncomingCommit {
     AWAITING_ANCESTORS,
     /** A keeper is asked about history that this node has removed. CHECKING or MERGING follows. */
     ASKING_KEEPER,
+    /** The history has a gap, so the sender's summary is merged first. CHECKING follows. */
+    SUMMARIZING,
     /** The commit is in the database's merge queue. */
     MERGING,
     /** The commit is applied, or completely stored and waiting for its key. */
@@ -99,6 +102,8 @@ final class IncomingCommit {
   private boolean isReturning;
   private boolean isNewUnderPolicy;
   private int returns;
+  private int summaries;
+  private boolean wasCut;
   private int prunedBlocksMax = PRUNED_BLOCKS_MIN;
   private @Nullable CollectionVersion collection;
   private @Nullable Transfer transfer;
@@ -155,12 +160,15 @@ final class IncomingCommit {
     CollectionVersion version = Objects.requireNonNull(collection);
     if (forgotten == null || docId == null || !forgotten.needsReturn(commit.cid())) {
       isReturning = forgotten != null && forgotten.isReturning();
+      HistoryCut cut = forgotten == null ? null : forgotten.cut();
+      wasCut = cut != null;
+      boolean hasKeeper = cut == null || !cut.frontier().isEmpty();
       fetch(
           heads,
           new PossiblyPrunedBlocks(
               version.collectionId(),
               forgotten == null || forgotten.isEmpty() ? null : docId,
-              prunedBlocksMax));
+              hasKeeper ? prunedBlocksMax : 1));
     } else if (++returns > RETURNS_MAX) {
       throw forgotten.waitsForKeeper();
     } else {
@@ -189,15 +197,53 @@ final class IncomingCommit {
     await(
         State.ASKING_KEEPER,
         pruned.resolve(services.history, Objects.requireNonNull(collection)),
-        isResultStored -> {
-          if (isResultStored) {
-            closeTransfer();
-            prunedBlocksMax = Math.min(4 * prunedBlocksMax, PRUNED_BLOCKS_MAX);
-            check();
-          } else {
-            merge(fetched);
+        verdict -> {
+          switch (verdict) {
+            case NONE -> merge(fetched);
+            case STORED -> {
+              closeTransfer();
+              prunedBlocksMax = Math.min(4 * prunedBlocksMax, PRUNED_BLOCKS_MAX);
+              check();
+            }
+            case UNKNOWN ->
+                summarize(
+                    2,
+                    new DefraException(
+                        ErrorCode.UNAVAILABLE,
+                        "the commit is older than the history that the receiving node has kept, and"
+                            + " neither a keeper nor the sender can tell whether it is new",
+                        "DocID",
+                        String.valueOf(commit.docId())));
           }
         });
+  }
+
+  /**
+   * Merges the sender's summary of the document, and checks the commit again. The first summary
+   * replaces as little history as possible, and the second one all of it.
+   *
+   * @param otherwise is thrown if there is no summary, or after {@code summariesMax} of them
+   */
+  private void summarize(int summariesMax, DefraException otherwise) {
+    DocId docId = commit.docId();
+    CollectionVersion version = Objects.requireNonNull(collection);
+    if (docId == null || version.isBranchable()) {
+      throw otherwise;
+    }
+    if (++summaries > summariesMax) {
+      services.merges.pending().refuse(commit.cid(), commit.collectionId());
+      throw otherwise;
+    }
+    closeTransfer();
+    await(
+        State.SUMMARIZING,
+        services
+            .history
+            .summary(version, docId, commit.cid(), commit.owner(), summaries > 1)
+            .exceptionallyCompose(none -> CompletableFuture.failedFuture(otherwise))
+            .thenCompose(summary -> new SummaryFetch(services, version, commit, summary).run())
+            .thenRunAsync(() -> {}, services.fetching.workers()),
+        merged -> check());
   }
 
   /** Merges the commit. The peer that has supplied a new document is asked for its rights. */
@@ -245,8 +291,12 @@ final class IncomingCommit {
     services.exchange.stored(stored);
     if (outcome instanceof MergeOutcome.MissingBlocks missing) {
       // Senders recognize the cause by this message, which is the Go node's.
-      throw new DefraException(
-          ErrorCode.BLOCK_NOT_FOUND, "ipld: could not find " + missing.blocks().iterator().next());
+      summarize(
+          1,
+          new DefraException(
+              ErrorCode.BLOCK_NOT_FOUND,
+              "ipld: could not find " + missing.blocks().iterator().next()));
+      return;
     }
     List<Problem> found = services.problems.find(commit, outcome);
     if (outcome instanceof MergeOutcome.MissingKeys missing) {
@@ -290,7 +340,7 @@ final class IncomingCommit {
   private void onFailure(Throwable failure) {
     switch (state) {
       case QUEUED, AWAITING_ANCESTORS -> fail(failure); // an ancestor logs its own failure
-      case CHECKING, ASKING_KEEPER -> failAndLog(failure);
+      case CHECKING, ASKING_KEEPER, SUMMARIZING -> failAndLog(failure);
       case FETCHING, MERGING -> onTransferFailure(failure);
       case DONE, FAILED -> {} // the peer has its result
     }
@@ -300,6 +350,15 @@ final class IncomingCommit {
     List<Cid> rest = Objects.requireNonNull(transfer).fetch.rest();
     if (!rest.isEmpty()) {
       step(() -> receiveAncestors(rest));
+      return;
+    }
+    if (state == State.MERGING
+        && !wasCut
+        && Causes.hasCode(failure, ErrorCode.UNAVAILABLE)
+        && ++returns <= RETURNS_MAX
+        && isCut()) {
+      closeTransfer(); // another peer's summary was merged during the fetch
+      step(this::check);
       return;
     }
     try {
@@ -360,6 +419,12 @@ final class IncomingCommit {
     } catch (RuntimeException | Error failure) {
       onFailure(failure);
     }
+  }
+
+  private boolean isCut() {
+    DocId docId = commit.docId();
+    return docId != null
+        && services.fetching.database().read(transaction -> transaction.commits().isCut(docId));
   }
 
   private boolean isApplied(Cid cid) {

@@ -55,11 +55,11 @@ final class PossiblyPrunedBlocks {
     }
   }
 
-  /** Asks a keeper after the fetch, and returns whether to fetch again. */
-  synchronized CompletionStage<Boolean> resolve(
+  /** Asks a keeper after the fetch. */
+  synchronized CompletionStage<RemovedHistory.Verdict> resolve(
       RemovedHistory history, CollectionVersion collection) {
     return docId == null || (possiblyPruned.isEmpty() && unavailable.isEmpty())
-        ? CompletableFuture.completedFuture(false)
+        ? CompletableFuture.completedFuture(RemovedHistory.Verdict.NONE)
         : history.classifyBlocks(collection, docId, possiblyPruned, unavailable);
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.replication.protocol.push;
 
+import io.defradb.db.summary.DocumentSummary;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
@@ -22,13 +23,30 @@ public interface RemovedHistory {
   /** Records that an ancestor of a returning document's heads is merged first. */
   void noteAncestor(CollectionVersion collection, DocId docId, Cid commit);
 
+  /** What a keeper has found out about the blocks of a fetch. */
+  enum Verdict {
+    /** The fetched blocks can be merged. */
+    NONE,
+    /** The keeper's result is stored, and the fetch begins again. */
+    STORED,
+    /** No keeper has the history any more, so only a summary helps. */
+    UNKNOWN
+  }
+
   /**
-   * Asks a keeper which blocks this node has applied and pruned. Returns true if the keeper's
-   * result was stored.
+   * Asks a keeper which blocks this node has applied and pruned.
    *
    * @param possiblyPruned received blocks within the horizon of the cut
    * @param unavailable linked blocks that no peer has sent
    */
-  CompletionStage<Boolean> classifyBlocks(
+  CompletionStage<Verdict> classifyBlocks(
       CollectionVersion collection, DocId docId, Set<Cid> possiblyPruned, Set<Cid> unavailable);
+
+  /**
+   * Requests the summary of a document from the sender of a commit. Fails if it gives none.
+   *
+   * @param isNewest see {@link io.defradb.db.summary.SummaryRequest#of}
+   */
+  CompletionStage<DocumentSummary> summary(
+      CollectionVersion collection, DocId docId, Cid commit, PeerId from, boolean isNewest);
 }

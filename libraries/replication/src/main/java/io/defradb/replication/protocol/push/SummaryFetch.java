@@ -1,0 +1,118 @@
+package io.defradb.replication.protocol.push;
+
+import io.defradb.db.MergeOutcome;
+import io.defradb.db.merge.MergeRequest;
+import io.defradb.db.summary.DocumentSummary;
+import io.defradb.db.summary.SummaryBlocks;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.protocol.bitswap.BlockSession;
+import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.protocol.subdag.SubDags;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+
+/**
+ * Fetches the blocks of a document's summary from its sender, and merges it. Use an instance once.
+ */
+final class SummaryFetch {
+  private static final Logger LOG = Loggers.get("net");
+  private static final Duration BLOCK_LIMIT = Duration.ofSeconds(10);
+  private static final int UNDER_WAY_MAX = 64;
+
+  private final IncomingCommit.Services services;
+  private final CollectionVersion collection;
+  private final ReportedCommit commit;
+  private final DocumentSummary summary;
+  private final SummaryBlocks blocks;
+  private final BlockSession session;
+
+  /** Prepares the fetch from the owner of a commit. */
+  SummaryFetch(
+      IncomingCommit.Services services,
+      CollectionVersion collection,
+      ReportedCommit commit,
+      DocumentSummary summary) {
+    this.services = services;
+    this.collection = collection;
+    this.commit = commit;
+    this.summary = summary;
+    this.blocks = new SummaryBlocks(collection, summary);
+    this.session = services.exchange().session(List.of(commit.owner()));
+  }
+
+  /** Completes when the summary is applied, and fails like the merge of a commit. */
+  CompletionStage<Void> run() {
+    var fetched = new CompletableFuture<Void>();
+    fetchNext(Map.of(), fetched);
+    return fetched
+        .whenComplete((done, failure) -> session.close())
+        .thenCompose(done -> merge(commit.merge(blocks.all()).with(summary)));
+  }
+
+  @SuppressWarnings("FutureReturnValueIgnored") // every failure completes the result
+  private void fetchNext(Map<Cid, CompletableFuture<Bytes>> last, CompletableFuture<Void> result) {
+    CompletableFuture.allOf(last.values().toArray(CompletableFuture<?>[]::new))
+        .thenRunAsync(
+            () -> {
+              last.forEach((cid, block) -> blocks.add(cid, block.join()));
+              Map<Cid, CompletableFuture<Bytes>> next = new LinkedHashMap<>();
+              services
+                  .fetching()
+                  .database()
+                  .read(transaction -> blocks.next(transaction.commits(), UNDER_WAY_MAX))
+                  .forEach(cid -> next.put(cid, request(cid).toCompletableFuture()));
+              if (next.isEmpty()) {
+                result.complete(null);
+              } else {
+                fetchNext(next, result);
+              }
+            },
+            services.fetching().workers())
+        .exceptionally(
+            failure -> {
+              result.completeExceptionally(failure);
+              return null;
+            });
+  }
+
+  private CompletionStage<Bytes> request(Cid cid) {
+    SubDags subDags = services.fetching().subDags();
+    return session
+        .fetch(cid, BLOCK_LIMIT)
+        .exceptionallyCompose(tooLarge -> subDags.fetchBlock(commit.owner(), cid));
+  }
+
+  private CompletionStage<Void> merge(MergeRequest request) {
+    return services
+        .peerMerges()
+        .submit(request)
+        .thenCompose(
+            outcome ->
+                outcome instanceof MergeOutcome.MissingKeys missing
+                    ? services.encrypted().mergeWithKeys(request, missing.keys())
+                    : CompletableFuture.completedFuture(true))
+        .thenAccept(
+            isApplied -> {
+              if (!isApplied) {
+                throw new DefraException(
+                    ErrorCode.UNAVAILABLE,
+                    "the receiving node lacks the encryption key of a document whose history is cut."
+                        + " Start both nodes with --kms pubsub");
+              }
+              LOG.atDebug()
+                  .addKeyValue("Peer", commit.owner())
+                  .addKeyValue("Collection", collection.name())
+                  .addKeyValue("DocID", commit.docId())
+                  .log("Merged the summary of a document whose history is cut");
+            });
+  }
+}

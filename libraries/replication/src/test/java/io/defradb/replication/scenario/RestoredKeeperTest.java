@@ -1,0 +1,224 @@
+package io.defradb.replication.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.summary.CounterSum;
+import io.defradb.db.summary.DocumentSummary;
+import io.defradb.db.summary.SummaryReader;
+import io.defradb.db.summary.SummaryRequest;
+import io.defradb.document.DocId;
+import io.defradb.replication.testing.RetentionNodes;
+import io.defradb.replication.testing.SimulatedDisk;
+import io.defradb.replication.testing.SimulatedNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Nodes agree again after their keeper has lost commits that they have cut. */
+class RestoredKeeperTest extends RetentionNodes {
+  private final DocId docId = create(edge, "meter");
+
+  private SimulatedDisk.Copy backUp() {
+    run(5);
+    return hub.disk().copy();
+  }
+
+  private void restoreHub(SimulatedDisk.Copy copy, SimulatedNode... reconnecting) {
+    hub.kill();
+    hub.disk().restore(copy);
+    hub.start();
+    run(1);
+    List.of(reconnecting).forEach(node -> await(node.host().connect(hub.addresses())));
+  }
+
+  private void cut(SimulatedNode node) {
+    node.retention().set(READING, keepHistory(3));
+    run(15);
+    assertThat(records(node, READING, records -> records.get(Figure.CUT_COMMITS)).longValue())
+        .isPositive();
+  }
+
+  private void write(SimulatedNode node, String json) {
+    node.replica().update(READING, docId, json);
+  }
+
+  private void assertAgreed(long total, SimulatedNode... nodes) {
+    run(100);
+    for (SimulatedNode node : nodes) {
+      assertThat(total(node)).as(node.name()).isEqualTo(total);
+      assertThat(readings(node)).as(node.name()).isEqualTo(readings(hub));
+      assertThat(node.isCaughtUp()).as("%s", node.replication().status()).isTrue();
+      assertThat(node.replication().account().entries()).isEmpty();
+      assertThat(node.pendingCommits()).isEmpty();
+      node.assertIntact();
+    }
+  }
+
+  @Test
+  void givenCutCommitsThatNoNodeHas_thenTheKeeperGetsTheStateAndEachLaterCommit() {
+    increment(edge, docId, 5);
+    SimulatedDisk.Copy copy = backUp();
+    write(edge, "{\"note\":\"old\",\"load\":0.1}");
+    write(edge, "{\"note\":\"kept\",\"load\":1e15}");
+    increment(edge, docId, 40);
+    cut(edge);
+    hub.kill();
+    increment(edge, docId, 20);
+    hub.disk().restore(copy);
+    hub.start();
+
+    assertAgreed(65, hub, edge);
+    assertThat(hub.replica().heads()).isEqualTo(edge.replica().heads());
+    assertThat(events(hub))
+        .extracting(LogEntry::height)
+        .containsAll(LongStream.rangeClosed(48, 68).boxed().toList());
+    assertThat(events(hub)).allMatch(entry -> entry.conflicts().isEmpty());
+  }
+
+  @Test
+  void givenASummary_thenTheEdgeGoesOnCuttingWithoutFingerprints() {
+    SimulatedDisk.Copy copy = backUp();
+    increment(edge, docId, 40);
+    cut(edge);
+    restoreHub(copy, edge);
+    assertAgreed(40, hub, edge);
+    long before = bytes(edge);
+
+    increment(edge, docId, 300);
+
+    assertAgreed(340, hub, edge);
+    assertThat(bytes(edge)).isLessThan(before + 500);
+  }
+
+  @Test
+  void givenIncrementsOfTheKeeperBeforeAndAfterItsRestore_thenEachCountsOnce() {
+    push(hub, edge);
+    run(2);
+    increment(hub, docId, 4);
+    SimulatedDisk.Copy copy = backUp();
+    increment(hub, docId, 7);
+    run(2);
+    increment(edge, docId, 30);
+    cut(edge);
+    edge.kill();
+    restoreHub(copy);
+    increment(hub, docId, 2);
+    write(hub, "{\"note\":\"after the restore\"}");
+    edge.start();
+
+    assertAgreed(43, hub, edge);
+    increment(hub, docId, 1);
+    assertAgreed(44, hub, edge);
+    assertThat(hub.replica().heads()).isEqualTo(edge.replica().heads());
+  }
+
+  @Test
+  void givenAnEmptyKeeper_thenItGetsADeletedDocumentWithItsLastValues() {
+    SimulatedDisk.Copy empty = hub.disk().copy();
+    for (int i = 0; i < 20; i++) {
+      write(edge, "{\"note\":\"" + i + "\",\"total\":2}");
+    }
+    edge.replica().delete(READING, docId);
+    cut(edge);
+    restoreHub(empty, edge);
+
+    assertAgreed(40, hub, edge);
+    assertThat(events(hub))
+        .extracting(LogEntry::op)
+        .startsWith(LogEntry.Op.CREATE)
+        .endsWith(LogEntry.Op.DELETE);
+  }
+
+  @Test
+  void givenTwoWritersThatBothCut_thenTheKeeperAddsTheirIncrementsAndLogsEachLaterOne() {
+    SimulatedNode other = node("other", true);
+    push(other, hub);
+    create(other, "meter");
+    SimulatedDisk.Copy copy = backUp();
+    increment(edge, docId, 100);
+    increment(other, docId, 20);
+    cut(edge);
+    cut(other);
+    restoreHub(copy, edge, other);
+    run(100);
+    int logged = events(hub).size();
+
+    increment(other, docId, 5);
+    run(10);
+
+    assertThat(total(hub)).isEqualTo(125);
+    assertThat(events(hub)).hasSize(logged + 5);
+    assertThat(List.of(edge, other)).allMatch(SimulatedNode::isCaughtUp);
+  }
+
+  @Test
+  void givenFollowersThatAreAheadOrBehindOrNew_thenAllAgree() {
+    SimulatedNode ahead = node("ahead", true);
+    SimulatedNode behind = node("behind", true);
+    push(hub, ahead);
+    push(hub, behind);
+    SimulatedDisk.Copy copy = backUp();
+    increment(edge, docId, 15);
+    cut(behind);
+    behind.kill();
+    increment(edge, docId, 30);
+    cut(edge);
+    ahead.kill();
+    restoreHub(copy, edge);
+    increment(edge, docId, 1);
+    run(100);
+    ahead.start();
+    behind.start();
+    SimulatedNode added = node("added", true);
+    push(hub, added);
+
+    assertAgreed(46, hub, edge, ahead, behind, added);
+  }
+
+  @Test
+  void givenAnEncryptedCounter_thenItsSumIsExactAndNotReadableOnTheWire() {
+    DocId secret =
+        edge.replica()
+            .create(
+                READING, "{\"name\":\"secret\",\"total\":1}", new EncryptionChoice(true, Set.of()));
+    SimulatedDisk.Copy copy = backUp();
+    increment(edge, secret, 20);
+    cut(edge);
+    restoreHub(copy, edge);
+
+    assertAgreed(21, hub, edge);
+    try (Transaction transaction = edge.replica().database().begin(true)) {
+      var request = new SummaryRequest(secret, false, 0, List.of());
+      DocumentSummary summary =
+          new SummaryReader(transaction, transaction.catalog().requireByName(READING), request)
+              .read(Optional.empty(), Long.MAX_VALUE);
+      assertThatThrownBy(
+              () -> CounterSum.decode(summary.fields().get("total").sum()).parts().size())
+          .isInstanceOf(RuntimeException.class);
+    }
+  }
+
+  @Test
+  void givenADocumentThatIsEvictedAfterItsSummary_thenItReturns() {
+    SimulatedDisk.Copy copy = backUp();
+    increment(edge, docId, 40);
+    cut(edge);
+    restoreHub(copy, edge);
+    assertAgreed(40, hub, edge);
+    edge.retention().set(READING, evictAfter(1, hub));
+    run(10);
+    assertThat(readings(edge)).isEmpty();
+
+    sync(READING, docId);
+
+    assertThat(events(edge)).isEmpty();
+    assertAgreed(40, hub, edge);
+  }
+}
