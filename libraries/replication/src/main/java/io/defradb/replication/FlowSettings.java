@@ -2,6 +2,7 @@ package io.defradb.replication;
 
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.schema.CollectionVersion;
+import java.util.Optional;
 
 /** Says when and how fast shared documents are transferred. Thread-safe and non-blocking. */
 public interface FlowSettings {
@@ -17,6 +18,24 @@ public interface FlowSettings {
   record Pacing(int priority, long bytesPerSecond) {
     /** Has the default priority and no limit. */
     public static final Pacing NONE = new Pacing(0, 0);
+  }
+
+  /**
+   * The documents of a collection that this node exchanges with a peer. Filters are JSON, and an
+   * empty string selects nothing.
+   *
+   * @param isPulled whether this node pulls what it receives; otherwise the peer pushes it
+   */
+  record Flow(String sent, String received, boolean isPulled) {}
+
+  /** Returns whether this node's replicators and pulls follow from {@link #flow}. */
+  default boolean hasFlows() {
+    return false;
+  }
+
+  /** Returns the flow that this node runs with a peer. A hub runs none with its devices. */
+  default Optional<Flow> flow(PeerId peer, CollectionVersion collection) {
+    return Optional.empty();
   }
 
   default Pacing pacing(PeerId peer, CollectionVersion collection) {

@@ -109,9 +109,9 @@ public interface Replication {
 
   /**
    * Returns the documents that differ from those of a peer, by collection and DocID, without those
-   * that the peer may not read. Changes nothing. Fails with COLLECTION_NOT_FOUND if a node lacks a
-   * named collection, with PEER_UNREACHABLE, and with PROTOCOL_NOT_SPOKEN if the peer is not a node
-   * of this project.
+   * that the peer may not read. Members of a fleet compare their flows. Changes no document. Fails
+   * with COLLECTION_NOT_FOUND if a node lacks a named collection, with PEER_UNREACHABLE, and with
+   * PROTOCOL_NOT_SPOKEN if the peer is not a node of this project.
    *
    * @param collections names; empty = all, with an entry for each that the peer lacks
    * @param max maximum number of documents

@@ -8,6 +8,7 @@ import io.defradb.http.Method;
 import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
+import io.defradb.replication.CheckReport;
 import io.defradb.replication.CollectionDigest;
 import io.defradb.replication.DocumentDifference;
 import io.defradb.replication.Replication;
@@ -51,8 +52,10 @@ final class DigestRoutes {
           + P2pEndpoints.NAMES
           + ",\"There\":"
           + P2pEndpoints.NAMES
-          + ",\"Error\":{\"type\":\"string\",\"description\":\"Only for a collection that the peer"
-          + " lacks, or a value that a node does not show\"}}}}";
+          + ",\"Kind\":{\"type\":\"string\",\"enum\":[\"lost\",\"missing\",\"different\",\"unapplied\","
+          + "\"unverified\",\"overdue\",\"pending\"]}"
+          + ",\"Error\":{\"type\":\"string\",\"description\":\"Why a collection was not compared"
+          + " completely, or an explanation of the kind\"}}}}";
 
   private DigestRoutes() {}
 
@@ -123,6 +126,10 @@ final class DigestRoutes {
       json.name("DocID").string(difference.docId());
       PeerJson.write(json.name("Here"), difference.here());
       PeerJson.write(json.name("There"), difference.there());
+      CheckReport.Kind kind = difference.kind();
+      if (kind != null) {
+        json.name("Kind").string(kind.label());
+      }
       if (!difference.error().isEmpty()) {
         json.name("Error").string(difference.error());
       }

@@ -59,6 +59,7 @@ final class HubSession implements FollowerListener {
         new LogFollower(
             services.database(),
             services.fetcher(),
+            services.followed(),
             services.scheduler(),
             scope,
             connection,

@@ -177,6 +177,28 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   }
 
   @Override
+  public boolean hasFlows() {
+    return true;
+  }
+
+  @Override
+  public Optional<Flow> flow(PeerId peer, CollectionVersion collection) {
+    return pair(peer)
+        .filter(pair -> pair.isDescribed(collection) && pair.isHub(pair.peer))
+        .flatMap(pair -> flow(pair, collection));
+  }
+
+  private static Optional<Flow> flow(Pair pair, CollectionVersion collection) {
+    if (pair.isHub(pair.self)) {
+      return Optional.of(new Flow(UNFILTERED, UNFILTERED, false));
+    }
+    Access own = pair.access(pair.self, collection);
+    return own.up().isEmpty() && own.readable().isEmpty()
+        ? Optional.empty()
+        : Optional.of(new Flow(own.up().orElse(""), own.down().orElse(""), true));
+  }
+
+  @Override
   public boolean offersOnce() {
     return true;
   }

@@ -201,7 +201,7 @@ class FleetMatrixTest {
     for (PeerProbe probe : PeerProbe.values()) {
       PeerProbe.Result expected =
           switch (probe) {
-            case PULL, KEEPER -> row == Row.MEMBER ? PeerProbe.Result.REVEALED : silent;
+            case PULL, CHECK, KEEPER -> row == Row.MEMBER ? PeerProbe.Result.REVEALED : silent;
             case WATCH -> PeerProbe.Result.REJECTED;
             case RIGHTS,
                 FIELD_KEYS,

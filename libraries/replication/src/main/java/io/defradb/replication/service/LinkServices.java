@@ -12,7 +12,9 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.replication.job.account.Accounting;
 import io.defradb.replication.job.antientropy.HeadReports;
+import io.defradb.replication.job.check.PeerChecks;
 import io.defradb.replication.job.erasure.ErasureExchange;
+import io.defradb.replication.job.follow.FollowedPeers;
 import io.defradb.replication.job.replicator.FilterCompiler;
 import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.job.retention.DocumentReturns;
@@ -42,6 +44,7 @@ public final class LinkServices {
   final TransportServices transport;
   final ReceivingServices receiving;
   final PushingServices pushing;
+  final CheckingServices checking;
   private final Accounting accounting;
 
   /** Creates the services. {@code isSelective} is true if an application names its collections. */
@@ -50,6 +53,7 @@ public final class LinkServices {
     transport = new TransportServices(context);
     receiving = new ReceivingServices(context, transport, isSelective);
     pushing = new PushingServices(context, transport, receiving);
+    checking = new CheckingServices(context, transport, receiving, pushing);
     accounting = new Accounting(context.database(), pushing.replicators);
   }
 
@@ -111,6 +115,14 @@ public final class LinkServices {
 
   public HeadReports reports() {
     return receiving.reports;
+  }
+
+  public PeerChecks checks() {
+    return checking.checks;
+  }
+
+  public FollowedPeers followed() {
+    return checking.followed;
   }
 
   public ClonedPeers clones() {

@@ -280,7 +280,8 @@ final class PeerReplication implements Replication {
             connected(peer)
                 .thenCompose(
                     connection ->
-                        links.reports().compare(connection.remotePeer(), collections, max)));
+                        links.checking.comparison.compare(
+                            connection.remotePeer(), collections, max)));
   }
 
   @Override

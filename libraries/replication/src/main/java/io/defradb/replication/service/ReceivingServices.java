@@ -59,7 +59,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   private final FetchFilter filter;
   private final ReceivedCollections received;
 
-  private final HeadExchange headExchange;
+  final HeadSets headSets;
+  final HeadExchange headExchange;
   final RightsExchange rights;
   private final Views views;
   private final FieldKeyExchange fieldKeys;
@@ -126,10 +127,10 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             receiver.fetcher(Principal.ANONYMOUS),
             receiver.fetcher(Principal.NODE),
             scheduler);
-    var headSets = new HeadSets(database, workers);
+    headSets = new HeadSets(database, workers);
     headExchange =
         new HeadExchange(host, transport.gate, subscriptions, headSets, this::fetch, scheduler);
-    reports = new HeadReports(headSets, headExchange, unapplied);
+    reports = new HeadReports(headSets);
     used =
         new UsedDocuments(
             new UsedDocuments.Services(
@@ -148,13 +149,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             receiver,
             isSelective ? received::check : (peer, id) -> CompletableFuture.completedFuture(id),
             transport::isMember);
-    List.of(
-            pushes,
-            unapplied,
-            sentCommits,
-            rights.server(),
-            documentSync.server(),
-            headExchange.server())
+    List.of(pushes, unapplied, sentCommits, rights.server(), documentSync.server())
         .forEach(protocols::serve);
     fieldKeys.servers().forEach(protocols::serve);
     protocols.serve(batches);

@@ -113,7 +113,8 @@ class PeerMatrixTest {
       boolean isRevealed =
           switch (probe) {
             case KEEPER -> mayRead;
-            case PULL -> kind == Kind.PUBLIC ? isTrusted : mayRead; // it can be protected elsewhere
+            case PULL, CHECK ->
+                kind == Kind.PUBLIC ? isTrusted : mayRead; // it can be protected elsewhere
             case RIGHTS -> mayRead && kind != Kind.WITHOUT_POLICY;
             case FIELD_KEYS -> kind == Kind.PROTECTED && (role.mayUpdate() || isTrusted);
             case ERASURE,

@@ -8,6 +8,11 @@ import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.changes.PullRequest;
+import io.defradb.replication.gate.check.CheckedSet;
+import io.defradb.replication.gate.check.Inquiry;
+import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.replication.gate.digest.DocIdRange;
+import io.defradb.replication.protocol.headexchange.ExchangeRequest;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,6 +28,34 @@ public enum PeerProbe {
           this, new PullRequest.Heads(exchange.collectionId(), List.of(exchange.docId)).encode());
     }
   },
+  /** Lists all notes, and asks about the note without naming a commit. */
+  CHECK("/defradb-jvm/head-exchange/1.1.0") {
+    @Override
+    Result send(Exchange exchange) {
+      String id = exchange.collectionId();
+      var all = new ExchangeRequest.RangeFingerprint(DocIdRange.ALL, Bytes.EMPTY);
+      Result listed =
+          exchange.message(
+              this,
+              new ExchangeRequest.Compare(id, List.of(all), new CheckedSet("{}", "{}", null))
+                  .encode());
+      boolean isDescribed =
+          !inquire(exchange, exchange.docId)
+              .equals(inquire(exchange, new DocId("bae-01234567-89ab-5def-8123-456789abcdef")));
+      return isDescribed ? Result.REVEALED : listed;
+    }
+
+    private Optional<Bytes> inquire(Exchange exchange, DocId docId) {
+      var inquiry = new Inquiry("{}", null, List.of(new ChainHeads(docId, List.of())));
+      return PeerCalls.message(
+          exchange.network(),
+          exchange.peer(),
+          exchange.home(),
+          carriers().get(0),
+          new ExchangeRequest.Inquire(exchange.collectionId(), inquiry).encode());
+    }
+  },
+
   KEEPER(KeeperCalls.PROTOCOL) {
     @Override
     Result send(Exchange exchange) {

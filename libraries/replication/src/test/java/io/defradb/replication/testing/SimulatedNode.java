@@ -85,6 +85,7 @@ public class SimulatedNode {
   private List<Duration> retries = RETRIES;
   private Duration clockOffset = Duration.ZERO;
   private boolean hasHeadExchange = true;
+  private boolean hasChecks = true;
   private boolean hasKeyExchange = true;
   private @Nullable ByteArrayOutputStream sent;
   private @Nullable RunningServices running;
@@ -204,6 +205,9 @@ public class SimulatedNode {
     }
     if (isPlain || !hasHeadExchange) {
       host.removeHandler(ExchangeProtocol.ID);
+    }
+    if (isPlain || !hasHeadExchange || !hasChecks) {
+      host.removeHandler(ExchangeProtocol.CHECK_ID);
     }
     if (isForgetting) {
       background.scheduleRound();
@@ -389,6 +393,11 @@ public class SimulatedNode {
   /** Serves no head exchange from the next start on, like version 0.1.0. */
   public void removeHeadExchange() {
     hasHeadExchange = false;
+  }
+
+  /** Serves the head exchange without checks from the next start on, like earlier releases. */
+  public void removeChecks() {
+    hasChecks = false;
   }
 
   /** Sets whether the node requests and serves keys from the next start on. */

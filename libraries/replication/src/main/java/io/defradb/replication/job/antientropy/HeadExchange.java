@@ -85,7 +85,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   /** The tasks of the connected peers. Used on the host's event loop only. */
   private final Map<PeerId, Task> tasks = new HashMap<>();
 
-  /** Creates the service before the host listens. Both its servers must be served. */
+  /** Creates the service before the host listens. Its protocol and its watches must be served. */
   public HeadExchange(
       Host host,
       Gate gate,
@@ -104,7 +104,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     host.listen(this);
   }
 
-  public ProtocolServer.OfRequests<?, ?> server() {
+  public ExchangeProtocol protocol() {
     return protocol;
   }
 
@@ -314,7 +314,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
    *
    * @param max maximum number of documents
    */
-  CompletionStage<List<HeadDifference>> compare(PeerId peer, String collectionId, int max) {
+  public CompletionStage<List<HeadDifference>> compare(PeerId peer, String collectionId, int max) {
     List<HeadDifference> differences = new ArrayList<>();
     return new CollectionComparison(
             protocol,

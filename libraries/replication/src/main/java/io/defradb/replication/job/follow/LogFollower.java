@@ -33,6 +33,7 @@ public final class LogFollower {
   private final Polling polling;
   private final FollowerListener listener;
   private final SyncRecords records;
+  private final FollowedPeers followed;
   private final IncomingDocuments incoming;
   private final RetryTimer retries;
   private Bytes position;
@@ -61,6 +62,7 @@ public final class LogFollower {
   public LogFollower(
       Database database,
       DocumentFetcher fetcher,
+      FollowedPeers followed,
       Scheduler scheduler,
       TaskScope scope,
       Connection connection,
@@ -69,6 +71,7 @@ public final class LogFollower {
       FollowerListener listener) {
 
     this.scope = scope;
+    this.followed = followed;
     this.client = new PullClient(connection);
     this.polling = polling;
     this.listener = listener;
@@ -167,6 +170,9 @@ public final class LogFollower {
         return;
       }
       waiting = null;
+      if (page.start() != PullPage.Start.RESUMED) {
+        followed.update(client.connection(), Bytes.EMPTY, false);
+      }
       if (page.start() == PullPage.Start.RESUMED || hasTypes) {
         fetch(page);
       } else {
@@ -239,6 +245,7 @@ public final class LogFollower {
       position = page.position();
       isCaughtUp = !page.isMore();
       hasListed = isCaughtUp || hasListed && page.start() == PullPage.Start.RESUMED;
+      followed.update(client.connection(), hasListed ? position : Bytes.EMPTY, isCaughtUp);
       if (!incoming.hasFailures()) { // otherwise the next follower has them listed again
         records.setPosition(client.connection().remotePeer(), position);
       }

@@ -166,6 +166,11 @@ public final class UsedDocuments
     return documents.store(services.database);
   }
 
+  /** Returns the documents that are subscribed because they were used last. */
+  public List<DocId> subscribed(Transaction transaction) {
+    return new RecentDocuments(transaction, documentsMax).uses().stream().map(Use::docId).toList();
+  }
+
   /** Returns the collections whose used documents are subscribed, except those subscribed whole. */
   private Set<String> collectionIds(Transaction transaction) {
     Set<String> ids =

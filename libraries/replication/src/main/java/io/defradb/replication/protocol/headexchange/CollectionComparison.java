@@ -2,6 +2,7 @@ package io.defradb.replication.protocol.headexchange;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.digest.HeadSet;
 import io.defradb.replication.gate.reader.VisibleHeads;
@@ -24,13 +25,20 @@ public final class CollectionComparison {
   private static final int REQUESTS_MAX = 500_000;
 
   private final ExchangeProtocol protocol;
-  private final PeerAccess peer;
-  private final String collectionId;
-  private final VisibleHeads.Use use;
+  private final PeerId peer;
+  private final Function<List<RangeFingerprint>, ExchangeRequest> newRequest;
+  private final Duration responseLimit;
+  private final OwnHeads heads;
   private final RangeComparison comparison;
   private final Function<List<HeadDifference>, CompletionStage<Boolean>> receiver;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
   private int requests;
+
+  /** Gives access to this node's side of a comparison. */
+  public interface OwnHeads {
+    /** Runs a task with the heads, as one transaction sees them. */
+    <T> CompletionStage<T> read(Function<HeadSet, T> task);
+  }
 
   /**
    * Creates a comparison.
@@ -46,11 +54,35 @@ public final class CollectionComparison {
       DocumentSubset selection,
       VisibleHeads.Use use,
       Function<List<HeadDifference>, CompletionStage<Boolean>> receiver) {
+    this(
+        protocol,
+        peer.peer(),
+        ranges -> new ExchangeRequest.Compare(collectionId, ranges),
+        RESPONSE_LIMIT,
+        new OwnHeads() {
+          @Override
+          public <T> CompletionStage<T> read(Function<HeadSet, T> task) {
+            return protocol.heads().read(peer, collectionId, use, task);
+          }
+        },
+        new RangeComparison(selection, use == VisibleHeads.Use.PUSH),
+        receiver);
+  }
+
+  CollectionComparison(
+      ExchangeProtocol protocol,
+      PeerId peer,
+      Function<List<RangeFingerprint>, ExchangeRequest> newRequest,
+      Duration responseLimit,
+      OwnHeads heads,
+      RangeComparison comparison,
+      Function<List<HeadDifference>, CompletionStage<Boolean>> receiver) {
     this.protocol = protocol;
     this.peer = peer;
-    this.collectionId = collectionId;
-    this.use = use;
-    this.comparison = new RangeComparison(selection, use == VisibleHeads.Use.PUSH);
+    this.newRequest = newRequest;
+    this.responseLimit = responseLimit;
+    this.heads = heads;
+    this.comparison = comparison;
     this.receiver = receiver;
   }
 
@@ -65,7 +97,8 @@ public final class CollectionComparison {
 
   private void next() {
     var unused =
-        read(own -> comparison.next(own, protocol.fitted(peer.peer(), RangeComparison.RANGES_MAX)))
+        heads
+            .read(own -> comparison.next(own, protocol.fitted(peer, RangeComparison.RANGES_MAX)))
             .thenCompose(this::compare)
             .thenCompose(receiver)
             .whenComplete(
@@ -82,8 +115,9 @@ public final class CollectionComparison {
   }
 
   private CompletionStage<List<HeadDifference>> compare(List<RangeFingerprint> ranges) {
+    ExchangeRequest request = newRequest.apply(ranges);
     return protocol
-        .request(peer.peer(), new ExchangeRequest.Compare(collectionId, ranges), RESPONSE_LIMIT)
+        .request(peer, request, responseLimit)
         .thenApply(message -> CompareResponse.decode(message).results())
         .thenCompose(
             results -> {
@@ -92,13 +126,9 @@ public final class CollectionComparison {
                     ErrorCode.COLLECTION_NOT_FOUND,
                     "the peer does not have the collection",
                     "CollectionID",
-                    collectionId);
+                    request.collectionId());
               }
-              return read(own -> comparison.accept(ranges, results, own));
+              return heads.read(own -> comparison.accept(ranges, results, own));
             });
-  }
-
-  private <T> CompletionStage<T> read(Function<HeadSet, T> task) {
-    return protocol.heads().read(peer, collectionId, use, task);
   }
 }

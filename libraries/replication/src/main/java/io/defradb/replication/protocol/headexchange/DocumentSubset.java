@@ -20,6 +20,12 @@ public final class DocumentSubset {
   /** Selects all documents of the ranges in which this node has any. */
   public static final DocumentSubset OWN = new DocumentSubset(null);
 
+  /**
+   * Selects this node's documents for a check, which names those of a small differing range to the
+   * peer. They are reported without the peer's heads, even if some of them are equal.
+   */
+  public static final DocumentSubset NAMED = new DocumentSubset(null);
+
   /** Number of selected documents up to which a range is replaced by one range for each. */
   private static final int SINGLE_MAX = 8;
 

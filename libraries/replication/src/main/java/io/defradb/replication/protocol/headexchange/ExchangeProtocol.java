@@ -5,12 +5,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.gate.Check;
-import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.reader.VisibleHeads;
-import io.defradb.replication.protocol.headexchange.CompareResponse.RangeResult;
-import io.defradb.replication.protocol.rpc.Protocol;
-import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.rpc.SingleMessages;
 import java.time.Duration;
 import java.util.List;
@@ -19,19 +14,21 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Sends and serves the requests of the head exchange, the libp2p protocol by which two peers find
- * the documents that differ between them. Each request has its own stream: both sides write one
- * message and close their direction. Thread-safe and non-blocking.
+ * Sends the requests of the head exchange, the libp2p protocol by which two peers find the
+ * documents that differ between them. Each request has its own stream: both sides write one message
+ * and close their direction. Thread-safe and non-blocking.
  *
  * @param offers fetches offered documents, and counts those that change
  */
 public record ExchangeProtocol(
     Host host,
     VisibleHeads heads,
-    BiFunction<PeerId, ExchangeRequest.Offer, CompletionStage<Integer>> offers)
-    implements ProtocolServer.OfRequests<PeerAccess, ExchangeRequest> {
+    BiFunction<PeerId, ExchangeRequest.Offer, CompletionStage<Integer>> offers) {
 
   public static final String ID = "/defradb-jvm/head-exchange/1.0.0";
+
+  /** The version that also has the requests of a check. */
+  public static final String CHECK_ID = "/defradb-jvm/head-exchange/1.1.0";
 
   /** The largest usual messages have 200 KiB, and relays forward 128 KiB per connection. */
   private static final int LIMITED_DIVISOR = 8;
@@ -41,7 +38,7 @@ public record ExchangeProtocol(
    * PEER_TIMEOUT after {@code limit} without progress on the connection.
    */
   public CompletionStage<Bytes> request(PeerId peer, ExchangeRequest request, Duration limit) {
-    return host.open(peer, List.of(ID))
+    return host.open(peer, List.of(request.isOfCheck() ? CHECK_ID : ID))
         .thenCompose(
             stream ->
                 SingleMessages.request(stream, request.encode(), CompareResponse.BYTES_MAX, limit));
@@ -50,32 +47,6 @@ public record ExchangeProtocol(
   /** Reduces the number of items in a request, so that its messages pass a relay's limit. */
   public int fitted(PeerId peer, int itemsMax) {
     return host.isLimited(peer) ? itemsMax / LIMITED_DIVISOR : itemsMax;
-  }
-
-  @Override
-  public Protocol<PeerAccess, ExchangeRequest> protocol() {
-    return new Protocol<>(
-        Protocol.Transport.MESSAGE,
-        ID,
-        new Protocol.Limits(ExchangeRequest.BYTES_MAX, 64, 2),
-        ExchangeRequest::decode,
-        Check.VIEW);
-  }
-
-  @Override
-  public CompletionStage<Bytes> respond(PeerAccess caller, ExchangeRequest request) {
-    if (request instanceof ExchangeRequest.Offer offer) {
-      return offers.apply(caller.peer(), offer).thenApply(ExchangeRequest.Offer::response);
-    }
-    var compare = (ExchangeRequest.Compare) request;
-    return unlessUnknown(
-            heads.read(
-                caller,
-                compare.collectionId(),
-                VisibleHeads.Use.PULL,
-                own -> RangeResponder.respond(compare.ranges(), own)),
-            List.<RangeResult>of())
-        .thenApply(results -> new CompareResponse(results).encode());
   }
 
   /** Returns the result of a comparison, or {@code otherwise} if a node lacks the collection. */

@@ -98,7 +98,7 @@ public final class RangeComparison {
       } else if (results.get(i) instanceof RangeResult.Listed listed) {
         differences.addAll(compare(range, listed, own));
       } else if (results.get(i) instanceof RangeResult.Split split) {
-        divide(range, split.parts(), own);
+        divide(range, split.parts(), own, differences);
       }
     }
     if (waiting.size() > WAITING_MAX) {
@@ -107,7 +107,11 @@ public final class RangeComparison {
     return differences;
   }
 
-  private void divide(DocIdRange range, List<RangeResult.Part> parts, HeadSet own) {
+  private void divide(
+      DocIdRange range,
+      List<RangeResult.Part> parts,
+      HeadSet own,
+      List<HeadDifference> differences) {
     List<DocIdRange> ranges = range.divide(parts.stream().map(RangeResult.Part::from).toList());
     if (ranges.size() < 2 || !ranges.get(0).from().equals(range.from())) {
       throw fault("wrong parts of a range");
@@ -117,7 +121,17 @@ public final class RangeComparison {
       if (part.isEmpty() || !range.contains(part.from())) {
         throw fault("wrong parts of a range");
       }
-      if (selection.isIn(part) && differs(own.sum(part), parts.get(i))) {
+      if (!selection.isIn(part)) {
+        continue;
+      }
+      HeadSum sum = own.sum(part);
+      if (!differs(sum, parts.get(i))) {
+        continue;
+      }
+      if (selection == DocumentSubset.NAMED && sum.chains() <= RangeResponder.LISTED_MAX) {
+        own.list(part, Integer.MAX_VALUE)
+            .forEach(it -> differences.add(new HeadDifference(it.docId(), it.heads(), List.of())));
+      } else {
         waiting.addLast(part);
       }
     }

@@ -102,6 +102,23 @@ public final class EmbeddedSyncProvider implements SyncProvider {
     }
 
     @Override
+    public boolean hasFlows() {
+      return true;
+    }
+
+    @Override
+    public Optional<Flow> flow(PeerId peer, CollectionVersion collection) {
+      String name = collection.name();
+      return settings.collections().contains(name)
+          ? Optional.of(
+              new Flow(
+                  settings.pushed().getOrDefault(name, ""),
+                  settings.pulled().getOrDefault(name, ""),
+                  true))
+          : Optional.empty();
+    }
+
+    @Override
     public Optional<String> sentFilter(PeerId peer, CollectionVersion collection) {
       return Optional.ofNullable(settings.pushed().get(collection.name()));
     }

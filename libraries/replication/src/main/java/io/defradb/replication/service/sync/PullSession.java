@@ -52,6 +52,7 @@ final class PullSession implements PeerLink.Session, FollowerListener {
         new LogFollower(
             context.database(),
             context.links().fetcher(),
+            context.links().followed(),
             context.links().scheduler(),
             scope,
             connection,

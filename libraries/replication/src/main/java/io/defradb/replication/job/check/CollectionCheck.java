@@ -1,0 +1,299 @@
+package io.defradb.replication.job.check;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.CheckOptions;
+import io.defradb.replication.CheckOptions.Mode;
+import io.defradb.replication.CheckReport;
+import io.defradb.replication.CheckReport.Finding;
+import io.defradb.replication.CheckReport.Side;
+import io.defradb.replication.CheckReport.Unverified.Cause;
+import io.defradb.replication.Problem;
+import io.defradb.replication.gate.PeerAccess;
+import io.defradb.replication.gate.PeerView;
+import io.defradb.replication.gate.check.CheckReader;
+import io.defradb.replication.gate.check.Copy;
+import io.defradb.replication.gate.check.Inquiry;
+import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.replication.gate.digest.DocIdRange;
+import io.defradb.replication.gate.digest.HeadSet;
+import io.defradb.replication.job.check.OwnDocuments.Own;
+import io.defradb.replication.protocol.headexchange.DocumentSubset;
+import io.defradb.replication.protocol.headexchange.RangeComparison.HeadDifference;
+import io.defradb.schema.CollectionVersion;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Checks one collection against one peer, once. Its steps run one after the other. */
+final class CollectionCheck {
+  /** So few documents are named at once, which saves the peer a scan of its collection. */
+  private static final int NAMED_MAX = 64;
+
+  private final CheckContext context;
+  private final PeerAccess access;
+  private final PeerId peer;
+  private final CollectionVersion collection;
+  private final String id;
+  private final Expectation expected;
+  private final Mode mode;
+  private final Tally tally;
+  private Principal identity = Principal.ANONYMOUS;
+  private Map<String, Finding> unapplied = new TreeMap<>();
+  private Set<DocId> used = Set.of();
+
+  /** The documents that the peer has listed in its last response. */
+  private Set<DocId> listedByPeer = Set.of();
+
+  private long documents;
+  private long named;
+
+  /** What a check reads before it compares. */
+  private record Start(@Nullable Cid since, OtherKeepers keepers) {}
+
+  CollectionCheck(
+      CheckContext context,
+      PeerId peer,
+      CollectionVersion collection,
+      Expectation expected,
+      CheckOptions options) {
+    this.context = context;
+    this.access = context.gate().access(peer);
+    this.peer = peer;
+    this.collection = collection;
+    this.id = collection.collectionId();
+    this.expected = expected;
+    this.mode = options.mode();
+    this.tally = new Tally(options.listedMax());
+  }
+
+  /** Returns the number of documents that were named to the peer, and not repaired. */
+  long countNamed() {
+    return named;
+  }
+
+  /** Runs the check. It fails like a {@link CheckClient}. */
+  CompletionStage<CheckReport> run() {
+    return CheckReader.identity(access, id)
+        .thenAccept(proven -> identity = proven)
+        .thenCompose(any -> inquire(List.of()))
+        .thenAccept(this::notePeer)
+        .thenCompose(any -> context.unapplied().request(peer, id, false))
+        .thenCompose(problems -> access.readAs(identity, view -> start(view, problems)))
+        .thenCompose(
+            start ->
+                examine(List.copyOf(used), start.keepers)
+                    .thenCompose(any -> compare(start))
+                    .thenApply(any -> finish()));
+  }
+
+  private void notePeer(Inquiry.Response response) {
+    if (!expected.received().isEmpty() && !response.isSent()) {
+      tally.add(Cause.FAILED, "the sender does not allow this flow");
+    }
+    if (expected.basis() == Expectation.Basis.NONE && response.unmarkedSeconds() > 0) {
+      noteUnmarked(context.clock().instant().minusSeconds(response.unmarkedSeconds()));
+    }
+  }
+
+  private void noteUnmarked(Instant until) {
+    tally.add(
+        Cause.EXPIRED_MARKERS,
+        "documents that were removed until "
+            + until.truncatedTo(ChronoUnit.SECONDS)
+            + " may have no markers, so they cannot be compared");
+  }
+
+  private Start start(PeerView view, List<Problem> peerProblems) {
+    Transaction transaction = view.transaction();
+    OwnDocuments own = own(view);
+    Copy.unmarkedUntil(transaction, collection).ifPresent(this::noteUnmarked);
+    unapplied = new UnappliedChanges(transaction, collection).find(peerProblems, own::contains);
+    if (expected.isFlow() && context.rules().flows().subscribesUsed(collection)) {
+      used =
+          context.usedDocuments().apply(transaction).stream()
+              .filter(docId -> transaction.commits().tip(collection, docId).isPresent())
+              .collect(Collectors.toCollection(TreeSet::new));
+    }
+    return new Start(
+        own.oldestMarked(), new OtherKeepers(context, collection, peer, own.keepers()));
+  }
+
+  private OwnDocuments own(PeerView view) {
+    return new OwnDocuments(context, view, id, expected);
+  }
+
+  private <T> CompletionStage<T> readHeads(Function<HeadSet, T> task) {
+    return context.sets().read(snapshot -> own(access.view(snapshot, identity)).select(), task);
+  }
+
+  /** Examines the documents that the fingerprints of ranges do not prove equal. */
+  private CompletionStage<?> compare(Start start) {
+    boolean isOwnOnly = expected.received().isEmpty();
+    return readHeads(HeadSet::countDocuments)
+        .thenCompose(
+            count -> {
+              documents = count;
+              return isOwnOnly && count <= NAMED_MAX
+                  ? examineAll(start.keepers)
+                  : compareRanges(start, isOwnOnly);
+            });
+  }
+
+  private CompletionStage<Void> examineAll(OtherKeepers keepers) {
+    return readHeads(heads -> heads.list(DocIdRange.ALL, Inquiry.DOCUMENTS_MAX))
+        .thenCompose(all -> examineUnused(all.stream().map(ChainHeads::docId), keepers))
+        .thenAccept(any -> {});
+  }
+
+  private CompletionStage<Void> compareRanges(Start start, boolean isOwnOnly) {
+    return context
+        .client()
+        .compare(
+            peer,
+            id,
+            expected.theirs(start.since),
+            this::readHeads,
+            isOwnOnly ? DocumentSubset.NAMED : DocumentSubset.ALL,
+            found -> {
+              listedByPeer =
+                  found.stream()
+                      .filter(it -> !it.there().isEmpty())
+                      .map(HeadDifference::docId)
+                      .collect(Collectors.toSet());
+              return examineUnused(
+                  found.stream()
+                      .filter(it -> !isOwnOnly || !it.here().isEmpty())
+                      .map(HeadDifference::docId),
+                  start.keepers);
+            });
+  }
+
+  private CompletionStage<Boolean> examineUnused(Stream<DocId> docIds, OtherKeepers keepers) {
+    return examine(docIds.filter(docId -> !used.contains(docId)).toList(), keepers);
+  }
+
+  /** Judges, repairs and counts documents, and returns whether the check continues. */
+  private CompletionStage<Boolean> examine(List<DocId> docIds, OtherKeepers keepers) {
+    boolean isCutShort = mode == Mode.LIST && tally.isFull();
+    if (docIds.isEmpty() || isCutShort) {
+      return CompletableFuture.completedFuture(!isCutShort);
+    }
+    int end = Math.min(docIds.size(), context.client().documentsMax(peer));
+    named += end;
+    return judge(docIds.subList(0, end))
+        .thenCompose(this::repair)
+        .thenCompose(keepers::confirm)
+        .thenAccept(verdicts -> verdicts.forEach(this::count))
+        .thenCompose(any -> examine(docIds.subList(end, docIds.size()), keepers));
+  }
+
+  /** Returns the verdicts on the documents that are not equal. */
+  private CompletionStage<List<Verdict>> judge(List<DocId> docIds) {
+    return access
+        .readAs(identity, view -> own(view).read(docIds))
+        .thenApply(all -> all.stream().filter(this::mayName).toList())
+        .thenCompose(
+            own ->
+                inquire(own.stream().map(Own::named).toList())
+                    .thenCompose(
+                        response ->
+                            context.sets().query(snapshot -> judge(snapshot, own, response))));
+  }
+
+  /**
+   * The peer learns nothing of a document that stays on this node, although a filter selects it.
+   */
+  private boolean mayName(Own own) {
+    return !own.named().heads().isEmpty()
+        || listedByPeer.contains(own.named().docId())
+        || used.contains(own.named().docId());
+  }
+
+  private CompletionStage<Inquiry.Response> inquire(List<ChainHeads> chains) {
+    boolean isPulled =
+        expected.basis() == Expectation.Basis.PULLING_FLOW && !expected.received().isEmpty();
+    Bytes position = isPulled ? context.followed().position(peer) : null;
+    return context.client().inquire(peer, id, new Inquiry(expected.received(), position, chains));
+  }
+
+  private List<Verdict> judge(Transaction snapshot, List<Own> own, Inquiry.Response response) {
+    long unmarkedSeconds =
+        Copy.unmarkedUntil(snapshot, collection)
+            .map(until -> Copy.ageSeconds(until, context.clock().instant()))
+            .orElse(0L);
+    List<Verdict> verdicts = new ArrayList<>();
+    for (int i = 0; i < own.size(); i++) {
+      DocId docId = own.get(i).named().docId();
+      Inquiry.State theirs = response.states().get(i);
+      var copy = new Copy(snapshot, collection, docId);
+      var self =
+          new Verdict.Receiver(copy.presence(), copy.holding(theirs.heads()), unmarkedSeconds);
+      Verdict verdict =
+          Verdict.of(own.get(i), theirs, response.unmarkedSeconds(), self, used.contains(docId));
+      if (verdict.gravest() != null) {
+        verdicts.add(
+            response.isSoleKeeper()
+                ? verdict
+                : verdict.notLost(
+                    Side.HERE, "the document was evicted, and only keepers can have it"));
+      }
+    }
+    return verdicts;
+  }
+
+  /** Transfers what is missing if the mode says so, and returns the verdicts that remain. */
+  private CompletionStage<List<Verdict>> repair(List<Verdict> verdicts) {
+    var repair = new Repair(context, peer, collection, mode, verdicts);
+    if (repair.isEmpty()) {
+      return CompletableFuture.completedFuture(verdicts);
+    }
+    return repair
+        .run()
+        .thenCompose(any -> judge(verdicts.stream().map(Verdict::docId).toList()))
+        .thenApplyAsync(
+            left -> {
+              long repaired = repair.finish(left);
+              tally.addRepaired(repaired);
+              named -= repaired;
+              return left.stream().map(repair::explain).toList();
+            },
+            context.gate().workers());
+  }
+
+  private void count(Verdict verdict) {
+    Verdict.Lack lack = Objects.requireNonNull(verdict.gravest());
+    Finding finding = verdict.describe(lack);
+    Finding notShown = unapplied.remove(finding.docId());
+    tally.add(notShown == null ? finding : UnappliedChanges.withHeads(notShown, finding.there()));
+    Cause cause = lack.cause();
+    if (cause != null) {
+      tally.add(
+          cause,
+          cause == Cause.OVERDUE
+              ? "changes have been on their way for over a minute"
+              : lack.detail());
+    }
+  }
+
+  private CheckReport finish() {
+    unapplied.values().forEach(tally::add);
+    return tally.report(collection.name(), documents);
+  }
+}

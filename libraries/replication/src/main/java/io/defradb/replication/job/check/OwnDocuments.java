@@ -1,0 +1,210 @@
+package io.defradb.replication.job.check;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.Transaction;
+import io.defradb.db.marker.Eviction;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.PeerView;
+import io.defradb.replication.gate.check.CheckReader;
+import io.defradb.replication.gate.check.Copy;
+import io.defradb.replication.gate.check.Copy.Presence;
+import io.defradb.replication.gate.check.Transit;
+import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.replication.gate.digest.HeadSelection;
+import io.defradb.replication.gate.scope.Scope;
+import io.defradb.replication.protocol.keeper.KeeperClient;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.Cursor;
+import java.time.Instant;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** This node's side of a check of one collection, in one snapshot. Not thread-safe. */
+final class OwnDocuments {
+  private final CheckContext context;
+  private final PeerView view;
+  private final Transaction transaction;
+  private final CollectionVersion collection;
+  private final Expectation expected;
+  private final HeadSelection listing;
+  private final Scope sent;
+  private final Scope received;
+  private final boolean hasMarkers;
+
+  /** How far the peer should have one of this node's documents. */
+  enum Duty {
+    NONE,
+    /** The peer should have the heads, if it has the document at all. */
+    IF_STORED,
+    /** The peer has sent the document and should still have it, but no flow sends it back. */
+    UNSENT,
+    FULL
+  }
+
+  /**
+   * What this node holds of a document before it asks the peer.
+   *
+   * @param named the heads that the peer may learn
+   * @param isComplete whether these are all heads
+   * @param isReceived whether this copy matches the filter of the received documents
+   */
+  record Own(
+      ChainHeads named,
+      boolean isComplete,
+      Presence presence,
+      Duty duty,
+      boolean isReceived,
+      Transit.Stage stage,
+      boolean isInKafka,
+      long ageSeconds) {}
+
+  /** Prepares the decisions. Throws if the collection is unknown, or a filter does not fit it. */
+  OwnDocuments(CheckContext context, PeerView view, String collectionId, Expectation expected) {
+    this.context = context;
+    this.view = view;
+    this.transaction = view.transaction();
+    this.collection = CheckReader.require(view, collectionId);
+    this.expected = expected;
+    this.listing = view.listing(collection, true);
+    this.sent = scope(expected.sent());
+    this.received = scope(expected.received());
+    // No filter can be tested on an evicted document. A keeper has confirmed it, though.
+    this.hasMarkers =
+        sent.isWhole()
+            || (isInFlow(received) && received.isWhole())
+            || keepers().stream().anyMatch(keeper -> keeper.id().equals(view.peer()));
+  }
+
+  private Scope scope(String filter) {
+    return filter.isEmpty()
+        ? Scope.EMPTY
+        : context.gate().views().scopes().require(transaction, collection, filter);
+  }
+
+  /** Returns whether a scope is this node's own choice, and not just all that the peer shows. */
+  private boolean isInFlow(Scope scope) {
+    return expected.isFlow() && !scope.equals(Scope.EMPTY);
+  }
+
+  /** Returns the nodes that should have what this node has evicted. */
+  List<PeerAddresses> keepers() {
+    var records = new RetentionRecords(transaction, collection);
+    RetentionPolicy policy = records.policy();
+    return (policy == null ? records.keepers() : policy.keepers())
+        .stream().map(KeeperClient::parse).toList();
+  }
+
+  /** Returns the heads whose fingerprints are compared. */
+  HeadSelection select() {
+    Scope pulled = isInFlow(received) ? received : Scope.EMPTY;
+    if (listing.viewer().isEmpty() && (sent.isWhole() || pulled.isWhole())) {
+      return listing;
+    }
+    String viewer =
+        String.join(
+            "\n",
+            "own",
+            listing.viewer(),
+            collection.versionId(),
+            sent.filter(),
+            pulled.filter(),
+            Boolean.toString(hasMarkers));
+    return new HeadSelection(
+        collection,
+        viewer,
+        docId ->
+            (sent.contains(docId) || pulled.contains(docId) || isEvictedOrMovedOut(docId))
+                && isVisible(docId),
+        any -> true);
+  }
+
+  private boolean isEvictedOrMovedOut(DocId docId) {
+    var copy = new Copy(transaction, collection, docId);
+    return copy.presence() == Presence.EVICTED
+        ? hasMarkers
+        : sent.lastSharedSeq(docId) > 0 && copy.receivedHeads().size() < copy.heads().size();
+  }
+
+  /** Returns whether a policy lets the peer see a document. */
+  private boolean isVisible(DocId docId) {
+    return listing.isVisible().test(docId)
+        || (view.pushed().isTrusted() && view.pushed().contains(collection.collectionId(), docId));
+  }
+
+  /** Returns whether a document is within the flow in either direction. */
+  boolean contains(DocId docId) {
+    return sent.contains(docId) || received.contains(docId);
+  }
+
+  /** Returns a head of the oldest marker that can expire; {@code null} if none has expired. */
+  @Nullable Cid oldestMarked() {
+    if (Copy.unmarkedUntil(transaction, collection).isEmpty()) {
+      return null;
+    }
+    RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
+    boolean allExpire =
+        policy != null && policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
+    Eviction oldest = null;
+    try (Cursor markers =
+        transaction.markers().evictions(collection.collectionId(), ChainHeads.COLLECTION, null)) {
+      while (markers.next()) {
+        Eviction marker = Eviction.decode(markers.value());
+        if (!marker.heads().isEmpty()
+            && (allExpire || !marker.isPermanent())
+            && (oldest == null || marker.seq() < oldest.seq())) {
+          oldest = marker;
+        }
+      }
+    }
+    return oldest == null || !hasMarkers ? null : oldest.heads().get(0);
+  }
+
+  /** Reads some documents. */
+  List<Own> read(List<DocId> docIds) {
+    Transit pushes = expected.pushes(transaction, view.peer(), collection);
+    return docIds.stream().map(docId -> read(docId, pushes)).toList();
+  }
+
+  private Own read(DocId docId, Transit pushes) {
+    var copy = new Copy(transaction, collection, docId);
+    boolean isStored = copy.presence() == Presence.STORED;
+    boolean isReceived = isStored && isInFlow(received) && received.contains(docId);
+    List<Cid> heads = List.of();
+    Duty duty = Duty.NONE;
+    if (copy.presence() == Presence.EVICTED && hasMarkers && isVisible(docId)) {
+      heads = copy.heads();
+      duty = Duty.FULL;
+    } else if (isStored && isVisible(docId)) {
+      heads = sent.sharedHeads(docId, copy.heads());
+      if (!heads.isEmpty()) {
+        duty = isPushed(docId) ? Duty.FULL : Duty.IF_STORED;
+      } else if (isReceived) {
+        heads = copy.receivedHeads();
+        duty = context.rules().members().isAuthority(view.peer()) ? Duty.UNSENT : Duty.NONE;
+      }
+    }
+    Instant now = context.clock().instant();
+    return new Own(
+        new ChainHeads(docId, heads),
+        Set.copyOf(heads).equals(Set.copyOf(copy.heads())),
+        copy.presence(),
+        duty,
+        isReceived,
+        isStored && duty != Duty.UNSENT ? pushes.of(docId, copy.seq()) : Transit.Stage.DONE,
+        copy.isInKafka(),
+        copy.time(collection.collectionId()).map(it -> Copy.ageSeconds(it, now)).orElse(0L));
+  }
+
+  /** A filtered replicator pushes a deleted or moved document only if it has pushed it before. */
+  private boolean isPushed(DocId docId) {
+    return sent.isWhole()
+        || view.pushed().contains(collection.collectionId(), docId)
+        || (sent.contains(docId)
+            && transaction.documents(Principal.NODE).get(collection, docId, false).isPresent());
+  }
+}

@@ -1,0 +1,84 @@
+package io.defradb.replication.job.check;
+
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import io.defradb.document.DocIds;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.CheckReport.Finding;
+import io.defradb.replication.CheckReport.Kind;
+import io.defradb.replication.CheckReport.Side;
+import io.defradb.replication.Problem;
+import io.defradb.replication.gate.problem.CommitProblems;
+import io.defradb.schema.CollectionVersion;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Finds the documents that differ between this node and a peer because only one of the nodes shows
+ * a value that both have stored.
+ */
+record UnappliedChanges(Transaction transaction, CollectionVersion collection) {
+  private static final int DOCUMENTS_MAX = 100_000;
+
+  /**
+   * Returns the findings by DocID. They assume that the peer has this node's heads.
+   *
+   * @param peerProblems the problems of the peer
+   * @param isCompared selects the documents
+   */
+  Map<String, Finding> find(List<Problem> peerProblems, Predicate<DocId> isCompared) {
+    Map<String, Finding> all = new TreeMap<>();
+    Set<List<String>> unappliedOnPeer = new HashSet<>();
+    for (Problem problem : peerProblems) {
+      unappliedOnPeer.add(List.of(problem.docId(), problem.field()));
+      DocId docId = DocIds.parse(problem.docId());
+      if (isCompared.test(docId)
+          && transaction.merger().unappliedFields(collection, docId).stream()
+              .noneMatch(field -> field.field().equals(problem.field()))) {
+        add(all, problem, Side.THERE);
+      }
+    }
+
+    var problems = new CommitProblems(transaction, collection);
+    transaction
+        .merger()
+        .scanUnappliedFields(
+            collection,
+            field -> {
+              if (!unappliedOnPeer.contains(List.of(field.docId().text(), field.field()))
+                  && isCompared.test(field.docId())) {
+                add(all, problems.of(field), Side.HERE);
+              }
+              return all.size() < DOCUMENTS_MAX;
+            });
+    return all;
+  }
+
+  private void add(Map<String, Finding> all, Problem problem, Side side) {
+    List<String> heads =
+        transaction.commits().tip(collection, new DocId(problem.docId())).stream()
+            .flatMap(tip -> tip.heads().stream())
+            .map(Cid::toString)
+            .toList();
+    if (!heads.isEmpty()) {
+      all.put(
+          problem.docId(),
+          new Finding(Kind.UNAPPLIED, problem.docId(), side, heads, heads, problem.text()));
+    }
+  }
+
+  /** Returns an unapplied change with the heads that a comparison has found on the peer. */
+  static Finding withHeads(Finding unapplied, List<String> there) {
+    return new Finding(
+        unapplied.kind(),
+        unapplied.docId(),
+        unapplied.lacking(),
+        unapplied.here(),
+        there,
+        unapplied.detail());
+  }
+}

@@ -1,0 +1,76 @@
+package io.defradb.replication.job.replicator;
+
+import io.defradb.db.LocalState;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Problem;
+import io.defradb.replication.gate.check.Transit;
+import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.replication.gate.problem.ProblemCodec;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tells from one snapshot which documents a replicator is about to push. Not thread-safe. */
+public final class PushesUnderway implements Transit {
+  private final LocalState local;
+  private final PeerId peer;
+  private final CollectionVersion collection;
+  private final PushProgress progress;
+  private final boolean isStarting;
+  private @Nullable Boolean isFailing;
+
+  /**
+   * Reads the progress of a collection.
+   *
+   * @param flowFilter the filter with which a flow will configure the replicator; empty = none
+   */
+  public PushesUnderway(
+      Transaction transaction, PeerId peer, CollectionVersion collection, String flowFilter) {
+    this.local = transaction.local();
+    this.peer = peer;
+    this.collection = collection;
+    this.progress = new PushProgress(transaction, peer);
+    this.isStarting =
+        !flowFilter.isEmpty()
+            && !flowFilter.equals(progress.filters().get(collection.collectionId()));
+  }
+
+  @Override
+  public Stage of(DocId docId, long seq) {
+    String id = collection.collectionId();
+    String name = docId.equals(ChainHeads.COLLECTION) ? id : docId.text();
+    if (PeerEntries.REJECTED.contains(local, peer, name)
+        || PeerEntries.UNAPPLIED.contains(local, peer, name)) {
+      return Stage.STUCK;
+    }
+    if (PeerEntries.PENDING.contains(local, peer, name)) {
+      return isFailing() ? Stage.STUCK : Stage.UNDERWAY;
+    }
+    if (isStarting) {
+      return Stage.UNDERWAY;
+    }
+    if (!progress.filters().containsKey(id)) {
+      return Stage.DONE;
+    }
+    String last = progress.backfill(id);
+    boolean isExisting = last != null && (name.equals(id) || name.compareTo(last) > 0);
+    return isExisting || seq > progress.position(id) ? Stage.UNDERWAY : Stage.DONE;
+  }
+
+  /** Returns whether pushes of the collection have reached the peer, and have failed. */
+  private boolean isFailing() {
+    if (isFailing == null) {
+      isFailing =
+          PeerEntries.PROBLEMS.all(local, peer, ProblemCodec::decode).values().stream()
+              .flatMap(List::stream)
+              .anyMatch(
+                  problem ->
+                      problem.collection().equals(collection.name())
+                          && problem.cause() != Problem.Cause.UNREACHABLE
+                          && problem.cause().effect() != Problem.Effect.WARNING);
+    }
+    return isFailing;
+  }
+}

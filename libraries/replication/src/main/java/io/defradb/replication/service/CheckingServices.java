@@ -1,0 +1,37 @@
+package io.defradb.replication.service;
+
+import io.defradb.replication.job.check.CheckContext;
+import io.defradb.replication.job.check.PeerChecks;
+import io.defradb.replication.job.check.PeerComparison;
+import io.defradb.replication.job.check.SelfChecks;
+import io.defradb.replication.job.follow.FollowedPeers;
+import io.defradb.replication.protocol.headexchange.CheckClient;
+
+/** Creates the services that check what peers hold, and serves the head exchange with them. */
+final class CheckingServices {
+  final FollowedPeers followed = new FollowedPeers();
+  final PeerChecks checks;
+  final PeerComparison comparison;
+
+  CheckingServices(
+      PeerContext context,
+      TransportServices transport,
+      ReceivingServices receiving,
+      PushingServices pushing) {
+    var parts =
+        new CheckContext(
+            transport.gate,
+            receiving.headSets,
+            new CheckClient(receiving.headExchange.protocol()),
+            receiving.unapplied,
+            receiving::fetch,
+            pushing.replicators,
+            followed,
+            receiving.used::subscribed,
+            context.clock());
+    checks = new PeerChecks(parts);
+    comparison = new PeerComparison(parts, checks, receiving.headExchange);
+    transport.protocols.serve(checks.server());
+    new SelfChecks(parts, context.scheduler()).start();
+  }
+}
