@@ -105,9 +105,11 @@ class DamagedStoreTest {
     assertThatThrownBy(() -> DefraNode.start(damaged)).hasMessageContaining("--accept-loss");
     assertThatThrownBy(() -> FeedRenewal.run(damaged)).hasMessageContaining("--accept-loss");
     assertThat(FeedRenewal.run(damaged, true)).isTrue();
+    assertThat(damaged.store().directory().resolve("LOST")).exists();
 
     try (DefraNode node = DefraNode.start(damaged)) {
       assertThat(feedId(node)).isNotEqualTo(feedId);
+      assertThat(damaged.store().directory().resolve("LOST")).as("not recorded").doesNotExist();
       assertThat(TestNodes.graphql(node, "{T{n}}")).contains("[{\"n\":0}]");
     }
   }

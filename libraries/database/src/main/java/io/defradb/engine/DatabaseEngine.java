@@ -106,11 +106,12 @@ public final class DatabaseEngine implements AutoCloseable {
 
   /** Records a loss that an opening of the store has found. The next start repeats a failure. */
   private void recordLoss() {
-    if (FeedState.hasLoss(store)) {
+    if (store.hasLostWrites()) {
       ConflictRetry.OWN.commit(
           database,
           transaction -> new AccountStore(transaction).add(Reason.LOST_ON_DISK, "", 1, List.of()));
-      FeedState.clearLoss(store);
+      database.sync();
+      store.forgetLostWrites();
     }
   }
 

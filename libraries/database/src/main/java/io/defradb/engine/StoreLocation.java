@@ -7,7 +7,6 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.storage.BootId;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.KeyValueStore;
-import io.defradb.storage.WriteBatch;
 import io.defradb.storage.memory.MemoryStore;
 import io.defradb.storage.rocksdb.FormatFile;
 import io.defradb.storage.rocksdb.LossPolicy;
@@ -73,11 +72,7 @@ public record StoreLocation(@Nullable Path directory, @Nullable Path nativeDirec
         directory,
         allColumns(),
         settings(),
-        new LossPolicy(
-            BootId.read(),
-            isLossAccepted,
-            FeedState.withLoss(FeedState.renewal()),
-            FeedState.withLoss(new WriteBatch())));
+        new LossPolicy(BootId.read(), isLossAccepted, FeedState.renewal()));
   }
 
   /**

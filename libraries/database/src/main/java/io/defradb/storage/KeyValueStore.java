@@ -115,6 +115,17 @@ public interface KeyValueStore extends AutoCloseable {
    */
   default void recover() {}
 
+  /**
+   * Returns whether an opening has found acknowledged writes missing, since the last call of {@link
+   * #forgetLostWrites}.
+   */
+  default boolean hasLostWrites() {
+    return false;
+  }
+
+  /** Ends the report of {@link #hasLostWrites}, also for later openings. */
+  default void forgetLostWrites() {}
+
   /** Returns whether the entries outlive the process. */
   default boolean isPersistent() {
     return true;

@@ -170,7 +170,9 @@ class SubscriptionStreamTest {
     }
     Map<String, Object> answers =
         Map.of("catalog", catalog, "log", new LogReader(store.snapshot()));
-    return answering(Database.class, Map.of("begin", answering(Transaction.class, answers)));
+    return answering(
+        Database.class,
+        Map.of("begin", answering(Transaction.class, answers), "syncedSeq", Long.MAX_VALUE));
   }
 
   private static <T> T answering(Class<T> type, Map<String, Object> answers) {

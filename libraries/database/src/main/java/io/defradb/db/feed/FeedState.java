@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * feed: 01 -> 01 feedId, bootId (texts), isSynced(1), isClean(1): of the last run
  *       02 -> images removed up to: seq(8)
  *       03 -> storeId in ASCII
- *       04 -> empty: an opening has found writes missing, and the account does not say so yet
  * </pre>
  */
 public final class FeedState implements AutoCloseable {
@@ -48,7 +47,6 @@ public final class FeedState implements AutoCloseable {
   private static final byte[] IDENTITY_KEY = {1};
   private static final byte[] IMAGES_KEY = {2};
   private static final byte[] STORE_KEY = {3};
-  private static final byte[] LOSS_KEY = {4};
   private static final int VERSION = 1;
   private static final int ID_BYTES = 16;
   private static final int AWAITED_MAX = 1000;
@@ -88,7 +86,7 @@ public final class FeedState implements AutoCloseable {
       removed = images == null ? 0 : ByteBuffer.wrap(images).getLong();
     }
     boolean isKill =
-        last != null && !bootId.isEmpty() && last.bootId.equals(bootId) && !hasLoss(store);
+        last != null && !bootId.isEmpty() && last.bootId.equals(bootId) && !store.hasLostWrites();
     boolean isKnown = last != null && (last.isClean || last.isSynced || isKill);
     String feedId = last != null && isKnown ? last.feedId : newId(random);
     String firstFeedId = last == null ? feedId : last.feedId;
@@ -109,23 +107,6 @@ public final class FeedState implements AutoCloseable {
   /** Returns {@link #renewal()} for the copy of a store that may not have recorded its ID yet. */
   public static WriteBatch renewal(String storeId) {
     return withStoreId(renewal(), storeId);
-  }
-
-  /** Adds the note that acknowledged writes are missing to a batch. It needs no key. */
-  public static WriteBatch withLoss(WriteBatch batch) {
-    return batch.put(COLUMN, LOSS_KEY, new byte[0]);
-  }
-
-  /** Returns whether the store has the note of {@link #withLoss}. */
-  public static boolean hasLoss(KeyValueStore store) {
-    try (Snapshot snapshot = store.snapshot()) {
-      return snapshot.get(COLUMN, LOSS_KEY) != null;
-    }
-  }
-
-  /** Removes the note of {@link #withLoss}. */
-  public static void clearLoss(KeyValueStore store) {
-    store.write(new WriteBatch().delete(COLUMN, LOSS_KEY), Durability.SYNC);
   }
 
   private static WriteBatch withStoreId(WriteBatch batch, String storeId) {

@@ -10,7 +10,5 @@ import io.defradb.storage.WriteBatch;
  * @param isAccepted whether the store is opened although acknowledged writes are missing
  * @param afterLoss is written first if the store is opened without a part of its log that was or
  *     may have been synced
- * @param afterUnsyncedLoss is written first if only unsynced writes are known to be missing
  */
-public record LossPolicy(
-    String bootId, boolean isAccepted, WriteBatch afterLoss, WriteBatch afterUnsyncedLoss) {}
+public record LossPolicy(String bootId, boolean isAccepted, WriteBatch afterLoss) {}

@@ -66,10 +66,7 @@ public final class RocksDbStore implements KeyValueStore {
   public static RocksDbStore open(
       Path directory, List<ColumnFamily> columns, RocksDbSettings settings) {
     return open(
-        directory,
-        columns,
-        settings,
-        new LossPolicy(BootId.read(), false, new WriteBatch(), new WriteBatch()));
+        directory, columns, settings, new LossPolicy(BootId.read(), false, new WriteBatch()));
   }
 
   /**
@@ -297,6 +294,16 @@ public final class RocksDbStore implements KeyValueStore {
         .or(() -> Optional.ofNullable(recovery.writeFailure()))
         .or(() -> Optional.ofNullable(space.shortage(0)))
         .or(() -> Optional.ofNullable(opener.failures().recent()));
+  }
+
+  @Override
+  public boolean hasLostWrites() {
+    return LossFile.exists(opener.directory());
+  }
+
+  @Override
+  public void forgetLostWrites() {
+    LossFile.delete(opener.directory());
   }
 
   @Override

@@ -41,6 +41,8 @@ public final class StoreFolder {
               + "|OPTIONS-\\d+\\.dbtmp|"
               + FolderGuard.NAME
               + "|"
+              + LossFile.NAME
+              + "|"
               + FormatFile.NAME
               + "|"
               + FormatFile.PART

@@ -72,14 +72,20 @@ final class StoreRecovery {
     }
     LogCheck check = LogCheck.run(directory, opener, AcknowledgedWrites.read(directory), policy);
     RocksDbInstance reader = check.reader();
+    if (check.hasLoss() || check.hasUnsyncedLoss()) {
+      try {
+        LossFile.create(directory);
+      } catch (IOException e) {
+        reader.close();
+        throw e;
+      }
+    }
     boolean isReadable =
         !check.hasLoss()
             && !LargeWrite.isDecided(directory)
             && opener.columns().stream().allMatch(column -> reader.hasFamily(column.name()));
     if (check.hasLoss()) {
       deferred.add(policy.afterLoss());
-    } else if (check.hasUnsyncedLoss()) {
-      deferred.add(policy.afterUnsyncedLoss());
     }
     DefraException full = isReadable ? space.shortage(0) : null;
     if (full == null) {

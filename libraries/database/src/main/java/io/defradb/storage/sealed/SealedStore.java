@@ -184,6 +184,16 @@ public final class SealedStore implements KeyValueStore {
   }
 
   @Override
+  public boolean hasLostWrites() {
+    return store.hasLostWrites();
+  }
+
+  @Override
+  public void forgetLostWrites() {
+    store.forgetLostWrites();
+  }
+
+  @Override
   public void recover() {
     store.recover();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
+import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import io.defradb.storage.memory.MemoryStore;
 import java.nio.ByteBuffer;
@@ -15,6 +16,34 @@ import org.junit.jupiter.api.Test;
 /** Conditions under which sequence numbers stay valid, and under which a new feed starts. */
 class FeedStateTest {
   private final KeyValueStore store = new MemoryStore();
+
+  /** The same store after an opening that has found writes missing. */
+  private final KeyValueStore shortened =
+      new KeyValueStore() {
+        @Override
+        public boolean hasLostWrites() {
+          return true;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+          return store.snapshot();
+        }
+
+        @Override
+        public void write(WriteBatch batch, Durability durability) {
+          store.write(batch, durability);
+        }
+
+        @Override
+        public long sizeBytes() {
+          return store.sizeBytes();
+        }
+
+        @Override
+        public void close() {}
+      };
+
   private final Random random = new Random(1);
 
   private FeedState open(String bootId) {
@@ -68,17 +97,15 @@ class FeedStateTest {
   @Test
   void givenAPowerFailureThatTookUnsyncedWrites_whenOpened_thenTheFeedStays() {
     FeedState first = open("boot1");
-    store.write(FeedState.withLoss(new WriteBatch()), Durability.OS);
 
-    assertThat(open("boot2").feedId()).isEqualTo(first.feedId());
+    assertThat(FeedState.open(shortened, "boot2", random).feedId()).isEqualTo(first.feedId());
   }
 
   @Test
   void givenAnEarlierReleaseThatLostWrites_whenTheBootIsTheSame_thenANewFeedBegins() {
     String feedId = killEarlierRelease("boot1");
-    store.write(FeedState.withLoss(new WriteBatch()), Durability.OS);
 
-    assertThat(open("boot1").feedId()).isNotEqualTo(feedId);
+    assertThat(FeedState.open(shortened, "boot1", random).feedId()).isNotEqualTo(feedId);
   }
 
   @Test

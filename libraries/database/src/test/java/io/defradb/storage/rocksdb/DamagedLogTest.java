@@ -42,17 +42,11 @@ class DamagedLogTest {
   private static final String BOOT = "boot";
   private static final String NEXT_BOOT = "next boot";
   private static final byte[] LOSS = {-1};
-  private static final byte[] UNSYNCED_LOSS = {-2};
 
   @TempDir Path folder;
 
   private static KeyValueStore open(Path directory, String bootId, boolean isLossAccepted) {
-    var policy =
-        new LossPolicy(
-            bootId,
-            isLossAccepted,
-            new WriteBatch().put(SCAN, LOSS, LOSS),
-            new WriteBatch().put(SCAN, UNSYNCED_LOSS, LOSS));
+    var policy = new LossPolicy(bootId, isLossAccepted, new WriteBatch().put(SCAN, LOSS, LOSS));
     return RocksDbStore.open(directory, List.of(POINT, SCAN), RocksDbSettings.DEFAULT, policy);
   }
 
@@ -124,12 +118,8 @@ class DamagedLogTest {
   }
 
   private static boolean hasRecordedLoss(KeyValueStore store) {
-    return has(store, LOSS);
-  }
-
-  private static boolean has(KeyValueStore store, byte[] key) {
     try (Snapshot snapshot = store.snapshot()) {
-      return snapshot.get(SCAN, key) != null;
+      return snapshot.get(SCAN, LOSS) != null;
     }
   }
 
@@ -222,7 +212,7 @@ class DamagedLogTest {
 
     try (KeyValueStore store = open(killed, bootId, false)) {
       assertThat(count(store, POINT)).isEqualTo(WRITES - 3);
-      assertThat(has(store, UNSYNCED_LOSS)).isTrue();
+      assertThat(store.hasLostWrites()).isTrue();
       assertThat(hasRecordedLoss(store)).isFalse();
     }
   }
