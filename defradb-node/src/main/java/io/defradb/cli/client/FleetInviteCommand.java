@@ -31,6 +31,7 @@ final class FleetInviteCommand {
         .with(
             Flag.text("expires", "How long the token is valid, such as 30m or 7d")
                 .withDefault(LIFETIME),
+            Flag.text("from-fleet", "ID of another fleet whose devices may join with their data"),
             Flag.list("label", "Label of the members, as name=value"),
             Flag.text("name", "Name of the single member; for a hub, its name in fleet.yaml"),
             Flag.text("role", "Role of the members: hub, or one in fleet.yaml")
@@ -47,6 +48,7 @@ final class FleetInviteCommand {
             JsonBody.object()
                 .text("name", call.text("name").orElse(""))
                 .text("role", call.isGiven("role") ? call.text("role").orElse("") : "")
+                .text("fromFleet", call.text("from-fleet").orElse(""))
                 .json("labels", labels.toString())
                 .json("uses", Long.toString(Long.parseLong(call.word("uses").orElse("1"))))
                 .json(

@@ -20,12 +20,24 @@ public record Invitation(
    *     the name under which the description lists it
    * @param role empty = {@code device}
    * @param uses the number of members that can join
+   * @param formerFleet the ID of another fleet whose devices may join with their data; empty = none
    */
   public record Request(
-      String name, String role, Map<String, String> labels, int uses, Duration lifetime) {
+      String name,
+      String role,
+      Map<String, String> labels,
+      int uses,
+      Duration lifetime,
+      String formerFleet) {
     /** Copies the map. */
     public Request {
       labels = Map.copyOf(labels);
+    }
+
+    /** Creates the request for nodes that belong to no other fleet. */
+    public Request(
+        String name, String role, Map<String, String> labels, int uses, Duration lifetime) {
+      this(name, role, labels, uses, lifetime, "");
     }
   }
 

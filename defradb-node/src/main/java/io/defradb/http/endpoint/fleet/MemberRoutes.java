@@ -29,6 +29,7 @@ final class MemberRoutes {
           .with("labels", new JsonType.MapOf(JsonType.Simple.TEXT))
           .integer("uses")
           .integer("lifetimeSeconds")
+          .text("fromFleet")
           .flag("confirm")
           .flag("strict");
   private static final JsonShape REVOCATION =
@@ -61,7 +62,8 @@ final class MemberRoutes {
                     {"type":"object","properties":{"name":{"type":"string"},"role":{"type":"string"},
                     "labels":{"type":"object","additionalProperties":{"type":"string"}},
                     "uses":{"type":"integer","minimum":1,"default":1},
-                    "lifetimeSeconds":{"type":"integer","minimum":1,"default":86400},\
+                    "lifetimeSeconds":{"type":"integer","minimum":1,"default":86400},
+                    "fromFleet":{"type":"string"},\
                     """
                         + StrandingJson.CONFIRMATION
                         + "}}")
@@ -125,7 +127,8 @@ final class MemberRoutes {
                 body.text("role"),
                 labels(body),
                 positive(body, "uses", 1),
-                Duration.ofSeconds(positive(body, "lifetimeSeconds", (int) LIFETIME.toSeconds()))),
+                Duration.ofSeconds(positive(body, "lifetimeSeconds", (int) LIFETIME.toSeconds())),
+                body.text("fromFleet")),
             StrandingJson.confirmation(body));
     var json = new JsonWriter().beginObject().name("token").string(invitation.token());
     json.name("role").string(invitation.role()).name("uses").number(invitation.uses());

@@ -95,7 +95,9 @@ public final class Enrolment {
     }
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
-    var token = new JoinToken(state.charter().fleetId(), hub, Bytes.wrap(secret));
+    var token =
+        new JoinToken(
+            state.charter().fleetId(), hub, Bytes.wrap(secret), Bytes.hex(request.formerFleet()));
     Instant expiry =
         Instant.ofEpochSecond(clock.instant().plus(request.lifetime()).getEpochSecond());
     var invitation =

@@ -38,6 +38,12 @@ public final class InvitationRules {
     require(
         request.name().isEmpty() || request.uses() == 1,
         "an invitation with a name can be used only once");
+    require(
+        request.formerFleet().matches("([0-9a-f]{32})?"),
+        "the former fleet must be the ID that `defradb fleet status --json` shows on its devices");
+    require(
+        request.formerFleet().isEmpty() || !role.equals(Hub.ROLE),
+        "only devices can come from another fleet");
     checkLabels(request.labels());
     Description description = state.description().orElseThrow();
     if (role.equals(Hub.ROLE)) {

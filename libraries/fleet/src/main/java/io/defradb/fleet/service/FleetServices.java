@@ -108,10 +108,15 @@ public final class FleetServices implements AutoCloseable {
     JoinToken parsed = JoinToken.parse(token);
     node.requireLastingKeys();
     FleetState state = records.state().orElse(null);
-    if (state != null) {
+    boolean isLeaving =
+        state != null
+            && !state.isHub()
+            && state.charter().fleetId().equals(parsed.formerFleet())
+            && !parsed.formerFleet().equals(parsed.fleetId());
+    if (state != null && !isLeaving) {
       requireSameFleet(state, parsed);
     }
-    if (state != null && isMember()) {
+    if (state != null && !isLeaving && isMember()) {
       return state.isHub()
           ? CompletableFuture.completedFuture(null)
           : member().rejoining.redeem(parsed).exceptionally(inTheStatus -> null);
@@ -124,7 +129,9 @@ public final class FleetServices implements AutoCloseable {
     if (!state.charter().fleetId().equals(token.fleetId())) {
       throw new DefraException(
           ErrorCode.INVALID_CONFIG,
-          "the token is for another fleet than the fleet to which this database belongs",
+          "the token is for another fleet than the fleet to which this database belongs. To move a device, start it with a token of `defradb fleet invite --from-fleet "
+              + state.charter().fleetId().toHex()
+              + "`",
           "Fleet",
           state.description().map(Description::name).orElse(state.charter().fleetId().toHex()));
     }

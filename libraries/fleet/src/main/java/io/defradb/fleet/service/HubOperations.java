@@ -166,7 +166,12 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     confirmation.check(strandings);
     return member.enrolment.invite(
         new Invitation.Request(
-            request.name(), next.role(), next.labels(), request.uses(), request.lifetime()),
+            request.name(),
+            next.role(),
+            next.labels(),
+            request.uses(),
+            request.lifetime(),
+            request.formerFleet()),
         hub,
         strandings);
   }

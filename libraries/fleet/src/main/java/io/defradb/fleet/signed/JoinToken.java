@@ -11,8 +11,10 @@ import java.util.Base64;
 /**
  * The content of an invitation's token. It names the fleet and the hub's key, so that a device
  * sends the secret to no other peer.
+ *
+ * @param formerFleet the ID of a fleet whose devices leave it for this token; empty = none
  */
-public record JoinToken(Bytes fleetId, PeerAddresses hub, Bytes secret) {
+public record JoinToken(Bytes fleetId, PeerAddresses hub, Bytes secret, Bytes formerFleet) {
   private static final String PREFIX = "dfj1";
   private static final int LENGTH_MAX = 8192;
 
@@ -26,7 +28,11 @@ public record JoinToken(Bytes fleetId, PeerAddresses hub, Bytes secret) {
         if (SignedRecord.fingerprint(checked.bytes("t")).equals(checked.bytes("c"))) {
           Fields fields = Fields.decode(checked.bytes("t"));
           var hub = new PeerAddresses(fields.peer("hub"), Charter.addressesOf(fields));
-          return new JoinToken(fields.bytes("fleet"), hub, fields.bytes("secret"));
+          return new JoinToken(
+              fields.bytes("fleet"),
+              hub,
+              fields.bytes("secret"),
+              fields.has("from") ? fields.bytes("from") : Bytes.EMPTY);
         }
       }
       throw invalid();
@@ -55,6 +61,7 @@ public record JoinToken(Bytes fleetId, PeerAddresses hub, Bytes secret) {
             .put("hub", hub.id())
             .put("addresses", hub.addresses().stream().map(Multiaddr::toBytes).toList())
             .put("secret", secret)
+            .put("from", formerFleet.isEmpty() ? null : formerFleet)
             .encode();
     Bytes checked =
         new Fields().put("t", content).put("c", SignedRecord.fingerprint(content)).encode();

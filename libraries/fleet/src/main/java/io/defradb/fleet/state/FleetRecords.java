@@ -30,6 +30,14 @@ public final class FleetRecords {
   private static final RecordSet<Certificate> NO_ASSIGNMENTS =
       new RecordSet<>(it -> it.member().peer());
 
+  /** The tables that a device empties when it moves to another fleet. */
+  private static final List<FleetStore.Table> OF_ONE_FLEET =
+      List.of(
+          FleetStore.Table.DESCRIPTION,
+          FleetStore.Table.REVOCATION,
+          FleetStore.Table.ASSIGNMENT,
+          FleetStore.Table.TOKEN);
+
   private final FleetStore store;
   private final Signer key;
   private final PeerId self;
@@ -111,23 +119,29 @@ public final class FleetRecords {
   }
 
   /** Adopts the records that are valid and newer than this node's, and ignores the others. */
-  public void merge(RecordBatch batch) {
+  public synchronized void merge(RecordBatch batch) {
     merge(require().charter().fleetId(), batch);
   }
 
-  /** Merges records like {@link #merge(RecordBatch)}. The first batch needs a charter. */
+  /**
+   * Merges records like {@link #merge(RecordBatch)}. The first batch needs a charter. The first
+   * batch of another fleet replaces all records.
+   */
   public synchronized void merge(Bytes fleetId, RecordBatch batch) {
-    FleetState before = state;
-    Signed<Charter> charter = newestCharter(fleetId, batch.charter());
+    FleetState before = state().filter(it -> it.charter().fleetId().equals(fleetId)).orElse(null);
+    Signed<Charter> charter = newestCharter(before, fleetId, batch.charter());
     FleetState base =
         before == null
             ? new FleetState(self, charter, null, null, Revocations.NONE, NO_ASSIGNMENTS)
             : before;
     List<FleetStore.Change> changes = new ArrayList<>();
+    if (before == null && state != null) {
+      changes.addAll(store.removals(OF_ONE_FLEET));
+    }
     if (before == null || !charter.equals(before.signedCharter())) {
       changes.add(change(FleetStore.Table.CHARTER, Bytes.EMPTY, charter));
     }
-    Signed<Certificate> certificate = ownCertificate(charter.value(), batch.certificate());
+    Signed<Certificate> certificate = ownCertificate(charter.value(), base, batch.certificate());
     if (certificate != null) {
       changes.add(change(FleetStore.Table.CERTIFICATE, Bytes.EMPTY, certificate));
     }
@@ -165,8 +179,9 @@ public final class FleetRecords {
     return change(FleetStore.Table.ASSIGNMENT, signed.value().member().peer().bytes(), signed);
   }
 
-  private Signed<Charter> newestCharter(Bytes fleetId, @Nullable SignedRecord offered) {
-    Optional<Signed<Charter>> current = state().map(FleetState::signedCharter);
+  private static Signed<Charter> newestCharter(
+      @Nullable FleetState before, Bytes fleetId, @Nullable SignedRecord offered) {
+    Optional<Signed<Charter>> current = Optional.ofNullable(before).map(FleetState::signedCharter);
     return Optional.ofNullable(offered)
         .filter(record -> current.isEmpty() || !current.get().record().equals(record))
         .flatMap(record -> Charter.verify(record, fleetId))
@@ -176,12 +191,12 @@ public final class FleetRecords {
   }
 
   private @Nullable Signed<Certificate> ownCertificate(
-      Charter charter, @Nullable SignedRecord offered) {
+      Charter charter, FleetState base, @Nullable SignedRecord offered) {
     if (offered == null || !charter.isSignedByHub(offered, SignedRecord.Kind.CERTIFICATE)) {
       return null;
     }
     Signed<Certificate> certificate = Signed.decode(offered, Certificate::decode);
-    Signed<Certificate> current = state().map(FleetState::certificate).orElse(null);
+    Signed<Certificate> current = base.certificate();
     boolean isOlder =
         current != null
             && current.value().member().peer().equals(self)

@@ -7,6 +7,7 @@ import io.defradb.db.Transaction;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.multiformats.Bytes;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,24 @@ public record FleetStore(Database database) {
     if (changes.stream().anyMatch(change -> change.table != Table.MEMBER)) {
       database.sync();
     }
+  }
+
+  /** Returns the changes that empty some tables. */
+  List<Change> removals(List<Table> tables) {
+    List<Change> changes = new ArrayList<>();
+    try (Transaction transaction = database.begin(true)) {
+      for (Table table : tables) {
+        transaction
+            .local()
+            .list(LocalState.Space.FLEET, table.key(Bytes.EMPTY))
+            .forEach(
+                entry ->
+                    changes.add(
+                        new Change(
+                            table, Bytes.wrap(entry.key()).slice(1, entry.key().length), null)));
+      }
+    }
+    return changes;
   }
 
   private static void write(LocalState local, Change change) {

@@ -257,6 +257,36 @@ class MemberChangeTest {
   }
 
   @Test
+  void givenAFleetWhoseOnlyHubIsLost_whenADeviceMovesToANewFleet_thenItBringsAllItsDocuments() {
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    fleet.join("gone", "", NORTH).kill();
+    hub.fleet().revoke("gone", true);
+    apply(hub, YAML.replace("both", "up"));
+    write(pump, "north", 1);
+    fleet.await("the first hub has a reading", () -> count(hub) == 1);
+    fleet.run(Duration.ofMinutes(10));
+    hub.kill();
+    write(pump, "north", 2);
+    SimulatedMember founder = fleet.node("founder");
+    founder.start();
+    apply(founder, YAML);
+    String former = pump.fleet().status().orElseThrow().id();
+    String token =
+        founder
+            .fleet()
+            .invite(new Invitation.Request("pump", "", NORTH, 1, Duration.ofDays(1), former))
+            .token();
+
+    restart(pump, token);
+    fleet.await("both readings have arrived", () -> count(founder) == 2);
+    restart(pump, token);
+
+    write(founder, "north", 3);
+    fleet.await("the new description is in force", () -> count(pump) == 3);
+    fleet.awaitState(founder, "pump", State.OK);
+  }
+
+  @Test
   void givenATokenThatWasUsedAfterABackup_whenTheHubIsRestored_thenASecondUseIsRejectedOrNamed() {
     String token = invite(hub, "", "", NORTH);
     SimulatedDisk.Copy backup = hub.disk().copy();
