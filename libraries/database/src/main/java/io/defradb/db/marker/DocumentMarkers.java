@@ -13,6 +13,7 @@ import io.defradb.storage.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the markers of one document in a transaction. Not thread-safe. */
@@ -135,12 +136,12 @@ public final class DocumentMarkers {
     overlay.delete(ColumnFamilies.INDEX, fingerprintKey(block));
   }
 
-  /** Deletes the records that a keeper has found blocks to be {@link #NEW}. */
-  public void deleteVerdicts() {
+  /** Deletes the fingerprints with some values. */
+  public void deleteFingerprints(LongPredicate isDeleted) {
     List<byte[]> keys = new ArrayList<>();
     try (Cursor stored = overlay.cursor(ColumnFamilies.INDEX, fingerprints())) {
       while (stored.next()) {
-        if (new ByteSource(stored.value()).varint() == NEW) {
+        if (isDeleted.test(new ByteSource(stored.value()).varint())) {
           keys.add(stored.key());
         }
       }

@@ -444,7 +444,8 @@ final class SummaryMerge {
               }
             });
     theirs.sums().values().forEach(sum -> included.putAll(sum.singleBlocks()));
-    markers.deleteVerdicts();
+    // The summary may include blocks that were new. Without a cut, all are from an earlier copy.
+    markers.deleteFingerprints(height -> before == null || height == DocumentMarkers.NEW);
     included.forEach(
         (cid, height) -> {
           if (height > 0 && height <= HEIGHT_MAX && !source.isApplied(cid)) {

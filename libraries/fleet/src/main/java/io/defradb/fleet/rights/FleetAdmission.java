@@ -23,7 +23,23 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
 
   @Override
   public boolean admitsSender(PeerId peer, CollectionVersion collection) {
-    return receives(peer, collection);
+    return receives(peer, collection) || onlyReturns(peer, collection);
+  }
+
+  /**
+   * A device that only reads a collection may have the last copy of what a restored hub has lost.
+   */
+  @Override
+  public boolean onlyReturns(PeerId peer, CollectionVersion collection) {
+    return sharing.pair(peer).filter(pair -> onlyReturns(pair, collection)).isPresent();
+  }
+
+  private static boolean onlyReturns(Pair pair, CollectionVersion collection) {
+    return pair.isHub(pair.self())
+        && pair.isDescribed(collection)
+        && pair.state().listed(pair.peer().peer()).isEmpty()
+        && !receives(pair, collection)
+        && pair.access(pair.peer(), collection).readable().isPresent();
   }
 
   @Override
@@ -62,7 +78,9 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
         .findSigner(pair.state(), signer)
         .map(member -> pair.isHub(member) || pair.access(member, collection).mayWrite())
         .orElseGet(
-            () -> pair.isHub(pair.self()) || pair.state().listed(pair.peer().peer()).isPresent());
+            () ->
+                (pair.isHub(pair.self()) && !onlyReturns(pair, collection))
+                    || pair.state().listed(pair.peer().peer()).isPresent());
   }
 
   @Override

@@ -28,6 +28,14 @@ public interface Admission {
     return true;
   }
 
+  /**
+   * Returns whether a sender may write nothing itself, and only returns the commits of others. The
+   * unsigned first commits of a key are then admitted only below a signed commit.
+   */
+  default boolean onlyReturns(PeerId peer, CollectionVersion collection) {
+    return false;
+  }
+
   /** Returns whether the commits that a peer delivers are subject to {@link #admitsSigner}. */
   default boolean checksSigners(PeerId peer) {
     return false;

@@ -1,5 +1,8 @@
 package io.defradb.replication.gate;
 
+import io.defradb.crdt.Delta;
+import io.defradb.dag.Block;
+import io.defradb.dag.BlockCodec;
 import io.defradb.db.CommitAdmission;
 import io.defradb.db.OfferedCommit;
 import io.defradb.db.OfferedCommits;
@@ -13,6 +16,7 @@ import io.defradb.db.merge.PolicyAdmission;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.merge.SenderRights;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
@@ -72,13 +76,13 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
       return new PolicyAdmission(transaction, did, request, rights) {
         @Override
         public void requireStorable(OfferedCommits commits) {
-          commits.list().forEach(PeerSession.this::requireAuthor);
+          uncovered(commits, collection).forEach(PeerSession.this::requireAuthor);
           super.requireStorable(commits);
         }
 
         @Override
         public void requireApplicable(OfferedCommits commits) {
-          commits.list().forEach(PeerSession.this::requireAuthor);
+          uncovered(commits, collection).forEach(PeerSession.this::requireAuthor);
           super.requireApplicable(commits);
           Optional<OfferedCommit> outside =
               filtersWrites
@@ -89,6 +93,40 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
           }
         }
       };
+    }
+
+    /** Returns the commits that their own authors must justify. */
+    private List<? extends OfferedCommit> uncovered(
+        OfferedCommits commits, CollectionVersion collection) {
+      if (!admission.onlyReturns(peer, collection)) {
+        return commits.list();
+      }
+      Set<Cid> parents = new HashSet<>();
+      commits.list().forEach(commit -> parents.addAll(commit.block().heads()));
+      return commits.list().stream()
+          .filter(
+              commit ->
+                  !beginsNewDocument(commit)
+                      || !parents.contains(BlockCodec.cid(BlockCodec.encode(commit.block()))))
+          .toList();
+    }
+
+    /** Returns whether a commit has only the key of a new document, or its initial counters. */
+    private boolean beginsNewDocument(OfferedCommit commit) {
+      Block block = commit.block();
+      CollectionVersion collection = commit.collection();
+      return block.signature() == null
+          && block.delta() instanceof Delta.Composite delta
+          && transaction.commits().tip(collection, delta.docId()).isEmpty()
+          && (block.heads().isEmpty()
+              || (delta.priority() == 2
+                  && block.links().stream()
+                      .allMatch(
+                          link ->
+                              collection
+                                  .field(link.name())
+                                  .filter(it -> it.crdt().isCounter())
+                                  .isPresent())));
     }
 
     private void requireSender(CollectionVersion collection) {
@@ -112,6 +150,9 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
 
     private Optional<WriteFilter> filter(
         CollectionVersion collection, @Nullable Origin origin, @Nullable String signer) {
+      if (origin == null && signer == null && admission.onlyReturns(peer, collection)) {
+        return Optional.empty(); // only the beginning of a new document comes this far
+      }
       PeerId from =
           origin instanceof Origin.Remote remote
               ? PeerId.parse(remote.peerId())

@@ -3,6 +3,7 @@ package io.defradb.replication.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.db.BlockMerger;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
@@ -15,11 +16,15 @@ import io.defradb.document.DocId;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes agree again after their keeper has lost commits that they have cut. */
 class RestoredKeeperTest extends RetentionNodes {
@@ -220,5 +225,77 @@ class RestoredKeeperTest extends RetentionNodes {
 
     assertThat(events(edge)).isEmpty();
     assertAgreed(40, hub, edge);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void givenRandomWritesCutsAndRestores_thenEveryIncrementThatANodeHadCountsOnce(long seed) {
+    var random = new Random(seed);
+    List<SimulatedNode> edges = List.of(edge, node("second", true), node("third", true));
+    for (SimulatedNode node : edges) {
+      push(node, hub);
+      push(hub, node);
+      if (random.nextInt(4) > 0) {
+        node.retention().set(READING, keepHistory(1 + random.nextInt(4)));
+      }
+    }
+    List<SimulatedDisk.Copy> copies = new ArrayList<>(List.of(backUp()));
+    long total = 0;
+    for (int step = 0; step < 25; step++) {
+      SimulatedNode node = edges.get(random.nextInt(edges.size()));
+      int action = random.nextInt(10);
+      if (!node.isRunning()) {
+        node.start();
+      } else if (action < 5) {
+        total += writeRandomly(node, random);
+      } else if (action == 5) {
+        long before = total(node);
+        long added = writeRandomly(hub, random);
+        for (int i = 0; i < 100 && !hasHeads(node, hub); i++) {
+          run(10); // so that a restore of the hub does not lose them
+        }
+        assertThat(total(node)).isGreaterThanOrEqualTo(before + added);
+        total += added;
+      } else if (action == 6) {
+        copies.add(hub.disk().copy());
+      } else if (action == 7) {
+        node.kill();
+      } else {
+        restoreHub(copies.get(random.nextInt(copies.size())));
+      }
+      run(random.nextInt(12));
+    }
+    edges.stream().filter(node -> !node.isRunning()).forEach(SimulatedNode::start);
+    restart(hub);
+    run(200);
+
+    assertAgreed(total, hub, edges.get(0), edges.get(1), edges.get(2));
+  }
+
+  private static LongStream seeds() {
+    return LongStream.rangeClosed(1, Long.getLong("defradb.seeds", 2));
+  }
+
+  private int writeRandomly(SimulatedNode node, Random random) {
+    int added = 0;
+    for (int i = random.nextInt(15); i >= 0; i--) {
+      switch (random.nextInt(8)) {
+        case 0, 1 -> write(node, "{\"note\":\"" + random.nextInt(5) + "\"}");
+        case 2 -> write(node, "{\"load\":" + random.nextDouble() + "}");
+        default -> {
+          increment(node, docId, 1);
+          added++;
+        }
+      }
+    }
+    return added;
+  }
+
+  private boolean hasHeads(SimulatedNode node, SimulatedNode other) {
+    try (Transaction transaction = node.replica().database().begin(true)) {
+      BlockMerger merger = transaction.merger();
+      merger.select(node.replica().collectionId(READING), docId);
+      return other.replica().tips().keySet().stream().allMatch(merger::isApplied);
+    }
   }
 }
