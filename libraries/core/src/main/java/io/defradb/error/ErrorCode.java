@@ -64,6 +64,7 @@ public enum ErrorCode {
   STREAM_RESET(Category.RETRY),
   PROTOCOL_NOT_SPOKEN(Category.REFUSED),
   PEER_FAULT(Category.REFUSED),
+  NOT_DELIVERED(Category.REFUSED),
   NOT_ADMITTED(Category.FORBIDDEN),
 
   // The caller does not cause these errors.

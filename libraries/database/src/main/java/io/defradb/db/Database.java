@@ -66,6 +66,12 @@ public interface Database extends AutoCloseable {
     throw new UnsupportedOperationException("this database does not sign commits");
   }
 
+  /**
+   * Sets the source of {@link Transaction#undelivered}. {@code null} = replication is not running,
+   * and its last stored progress applies.
+   */
+  default void useDeliveryProgress(@Nullable DeliveryProgress progress) {}
+
   /** Sets the listener that is told of {@link Transaction#noteRead} in later transactions. */
   default void onRead(ReadListener listener) {}
 

@@ -10,6 +10,7 @@ import io.defradb.db.marker.Markers;
 import io.defradb.document.DocId;
 import io.defradb.lens.Lenses;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,6 +99,17 @@ public interface Transaction extends AutoCloseable {
   /** Returns what this node remembers of evicted, cut and erased documents. */
   default Markers markers() {
     throw new UnsupportedOperationException("this database forgets nothing");
+  }
+
+  /**
+   * Returns those of some documents that have commits of this node which have not reached their
+   * destination. Call it before they are removed. It reads the committed state, and causes no
+   * conflict.
+   *
+   * @param docIds {@code null} = all documents of the collection
+   */
+  default List<DocId> undelivered(CollectionVersion collection, @Nullable List<DocId> docIds) {
+    return List.of();
   }
 
   /** Returns the lenses that migrate documents. */

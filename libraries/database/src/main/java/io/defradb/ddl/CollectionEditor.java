@@ -228,6 +228,7 @@ public final class CollectionEditor {
     catalog.atomically(
         () -> {
           removal.removeRelationships();
+          removal.recordLosses();
           catalog.remove(removed);
         });
     return removed;

@@ -6,6 +6,8 @@ import io.defradb.db.Catalog;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -176,6 +178,19 @@ final class CollectionRemoval {
               transaction.limitMemory();
               transaction.access().removeRelationships(collection, docId);
             });
+      }
+    }
+  }
+
+  /** Records the changes as lost that have not been delivered yet. */
+  void recordLosses() {
+    for (CollectionVersion collection : removed()) {
+      if (!collection.isView()) {
+        new AccountStore(transaction)
+            .add(
+                Reason.COLLECTION_DROPPED,
+                collection.name(),
+                transaction.undelivered(collection, null));
       }
     }
   }

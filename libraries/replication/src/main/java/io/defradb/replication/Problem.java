@@ -68,6 +68,14 @@ public record Problem(
     return new Problem(cause, "", "", "", "", detail);
   }
 
+  /**
+   * Returns whether the receiving node has erased the document. An erasure has no cause of its own,
+   * because earlier releases would take that for a failed push.
+   */
+  public boolean isErasure() {
+    return cause == Cause.DELETED_DOCUMENT && commit.isEmpty();
+  }
+
   /** Returns the problem with the names that the sending node has for its place. */
   public Problem at(String collectionName, String document) {
     return new Problem(cause, collectionName, document, field, commit, detail);

@@ -6,6 +6,7 @@ import io.defradb.db.account.AccountEntry;
 import io.defradb.ddl.SchemaImport;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -90,6 +91,9 @@ public interface Replication {
 
   /** Returns the accepted writes of this node that are pending, withheld or lost. */
   Account account();
+
+  /** Returns the part of the account that concerns each replicator, by the ID of its peer. */
+  Map<String, PeerAccount> accountsByPeer();
 
   /**
    * Hides entries of the account until further documents are added to them, and returns them.

@@ -1,15 +1,19 @@
 package io.defradb.http.endpoint.p2p;
 
+import io.defradb.db.account.Account;
+import io.defradb.db.account.AccountEntry;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Response;
 import io.defradb.replication.NetworkReach;
+import io.defradb.replication.PeerAccount;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replication;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +31,14 @@ final class PeerRoutes {
       "LastFailure":{"type":"string","nullable":true},
       "Problems":{"type":"array","items":{"type":"object","properties":{"Cause":{"type":"string"},
       "Collection":{"type":"string"},"DocID":{"type":"string"},"Field":{"type":"string"},
-      "Detail":{"type":"string"}}}}}}}\
+      "Detail":{"type":"string"}}}},
+      "Pending":{"type":"integer"},"PendingSeconds":{"type":"integer"},
+      "Undelivered":{"type":"array","items":{"type":"object","properties":{"State":{"type":"string"},
+      "Reason":{"type":"string"},"Collection":{"type":"string"},"Count":{"type":"integer"},
+      "DocIDs":{"type":"array","items":{"type":"string"}},"Remedy":{"type":"string"}}}},
+      "LeftOut":{"type":"array","items":{"type":"object","properties":{"Collection":{"type":"string"},
+      "Filter":{"type":"string"},"Count":{"type":"integer"},
+      "DocIDs":{"type":"array","items":{"type":"string"}}}}}}}}\
       """;
 
   private static final String REACH =
@@ -102,6 +113,7 @@ final class PeerRoutes {
 
   private static Response status(Replication replication, HttpCall call) {
     var json = new JsonWriter().beginArray();
+    Map<String, PeerAccount> accounts = replication.accountsByPeer();
     for (PeerStatus status : replication.status()) {
       json.beginObject().name("ID").string(status.peerId());
       json.name("Connected").bool(status.isConnected());
@@ -121,9 +133,31 @@ final class PeerRoutes {
         json.name("Detail").string(problem.detail()).endObject();
       }
       json.endArray();
+      write(
+          json, accounts.getOrDefault(status.peerId(), new PeerAccount(Account.EMPTY, List.of())));
       json.endObject();
     }
     return Response.json(json.endArray());
+  }
+
+  private static void write(JsonWriter json, PeerAccount peer) {
+    json.name("Pending").number(peer.account().pending());
+    json.name("PendingSeconds").number(peer.account().pendingAge().toSeconds());
+    json.name("Undelivered").beginArray();
+    for (AccountEntry entry : peer.account().entries()) {
+      json.beginObject().name("State").string(entry.state().label());
+      json.name("Reason").string(entry.reason()).name("Collection").string(entry.collection());
+      PeerJson.write(json.name("Count").number(entry.count()).name("DocIDs"), entry.samples());
+      json.name("Remedy").string(entry.remedy()).endObject();
+    }
+    json.endArray().name("LeftOut").beginArray();
+    for (PeerAccount.LeftOut part : peer.leftOut()) {
+      json.beginObject().name("Collection").string(part.collection());
+      json.name("Filter").string(part.filter()).name("Count").number(part.count());
+      PeerJson.write(json.name("DocIDs"), part.samples());
+      json.endObject();
+    }
+    json.endArray();
   }
 
   private static void text(JsonWriter json, @Nullable String value) {

@@ -33,6 +33,18 @@ public record Account(long pending, Duration pendingAge, List<AccountEntry> entr
         .sum();
   }
 
+  /** Returns the pending documents, and those that a receiver rejects or does not show. */
+  public long unconfirmed() {
+    return pending
+        + entries.stream()
+            .filter(
+                entry ->
+                    entry.reason().equals(Reason.REJECTED.label())
+                        || entry.reason().equals(Reason.NOT_APPLIED.label()))
+            .mapToLong(AccountEntry::count)
+            .sum();
+  }
+
   /** Returns whether nothing is pending, withheld or lost. */
   public boolean isEmpty() {
     return pending == 0 && entries.isEmpty();

@@ -5,12 +5,15 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,10 +28,17 @@ public final class AccountStore {
 
   private static final int ENTRY = 'e';
 
-  private final Transaction transaction;
+  private final LocalState local;
+  private final Supplier<LogReader> log;
 
   public AccountStore(Transaction transaction) {
-    this.transaction = transaction;
+    this(transaction.local(), transaction::log);
+  }
+
+  /** Uses the parts of a transaction. */
+  public AccountStore(LocalState local, Supplier<LogReader> log) {
+    this.local = local;
+    this.log = log;
   }
 
   /** Adds documents to an entry. A document that the entry names already is counted once. */
@@ -103,6 +113,30 @@ public final class AccountStore {
     return entries;
   }
 
+  /** Returns whether an entry names a document, and is not acknowledged. */
+  public boolean isShown(Reason reason, String collection, DocId docId) {
+    StoredEntry entry = read(reason, collection);
+    return !entry.isAcknowledged() && entry.named().contains(docId);
+  }
+
+  /** Returns a derived entry; empty if it has no documents or changes since its acknowledgement. */
+  public Optional<AccountEntry> show(DerivedEntry derived) {
+    StoredEntry old = read(derived.reason(), derived.collection());
+    if (old.isAcknowledged()
+        && derived.lastSeq() <= old.acknowledgedSeq()
+        && old.covers(old.cleared().plus(derived.count(), derived.docIds()))) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new AccountEntry(
+            old.state(),
+            derived.reason().label(),
+            derived.collection(),
+            derived.count(),
+            derived.docIds().stream().map(DocId::text).toList(),
+            old.acknowledgedSeq()));
+  }
+
   /**
    * Hides entries until further documents are added to them, and returns these entries. It changes
    * no document, so a withheld write is still delivered when its cause is removed.
@@ -111,29 +145,49 @@ public final class AccountStore {
    * @param collection a name; {@code null} = all collections
    */
   public List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection) {
-    return acknowledge(
-        entry ->
-            (reason == null || reason.equals(entry.reason()))
-                && (collection == null || collection.equals(entry.collection())));
+    return acknowledge(selecting(reason, collection), List.of(), 0);
+  }
+
+  /** Selects entries by a label and a name; {@code null} = any. */
+  public static Predicate<AccountEntry> selecting(
+      @Nullable String reason, @Nullable String collection) {
+    return entry ->
+        (reason == null || reason.equals(entry.reason()))
+            && (collection == null || collection.equals(entry.collection()));
   }
 
   /** Hides the entries that still have one of some {@link AccountEntry#id}s, and returns them. */
   public List<AccountEntry> acknowledge(Set<String> ids) {
-    return acknowledge(entry -> ids.contains(entry.id()));
+    return acknowledge(entry -> ids.contains(entry.id()), List.of(), 0);
   }
 
-  private List<AccountEntry> acknowledge(Predicate<AccountEntry> isSelected) {
-    List<AccountEntry> selected = entries().stream().filter(isSelected).toList();
+  /**
+   * Hides the selected ones of the stored and of some derived entries, and returns them.
+   *
+   * @param derivedSeq the end of the log from which the entries were derived
+   */
+  public List<AccountEntry> acknowledge(
+      Predicate<AccountEntry> isSelected, List<DerivedEntry> derived, long derivedSeq) {
+    List<AccountEntry> selected = new ArrayList<>(entries().stream().filter(isSelected).toList());
     for (AccountEntry entry : selected) {
       byte[] key = key(entry.reason(), entry.collection());
-      StoredEntry next = read(key, entry.state()).acknowledged(transaction.log().newestSeq());
-      transaction.local().put(Space.ACCOUNT, key, next.encode());
+      StoredEntry next = read(key, entry.state()).acknowledged(log.get().newestSeq());
+      local.put(Space.ACCOUNT, key, next.encode());
+    }
+    for (DerivedEntry entry : derived) {
+      AccountEntry shown = show(entry).filter(isSelected).orElse(null);
+      if (shown != null) {
+        StoredEntry old = read(entry.reason(), entry.collection());
+        StoredEntry next = old.cleared().plus(entry.count(), entry.docIds());
+        write(entry.reason(), entry.collection(), old, next.acknowledged(derivedSeq));
+        selected.add(shown);
+      }
     }
     return selected;
   }
 
   private List<LocalState.Entry> records() {
-    return transaction.local().list(Space.ACCOUNT, new byte[] {ENTRY});
+    return local.list(Space.ACCOUNT, new byte[] {ENTRY});
   }
 
   private StoredEntry read(Reason reason, String collection) {
@@ -141,7 +195,7 @@ public final class AccountStore {
   }
 
   private StoredEntry read(byte[] key, AccountEntry.State state) {
-    byte[] stored = transaction.local().get(Space.ACCOUNT, key);
+    byte[] stored = local.get(Space.ACCOUNT, key);
     return stored == null ? StoredEntry.empty(state) : StoredEntry.decode(stored);
   }
 
@@ -151,9 +205,9 @@ public final class AccountStore {
     }
     byte[] key = key(reason.label(), collection);
     if (next.count() == 0 && next.acknowledgedSeq() == 0) {
-      transaction.local().delete(Space.ACCOUNT, key);
+      local.delete(Space.ACCOUNT, key);
     } else {
-      transaction.local().put(Space.ACCOUNT, key, next.encode());
+      local.put(Space.ACCOUNT, key, next.encode());
     }
   }
 

@@ -14,14 +14,30 @@ public enum Reason {
       State.WITHHELD,
       "The documents are outside the filter of what this node sends. Widen the filter, correct the"
           + " member's labels, or change the documents so that they match."),
+  LEFT_FILTER(
+      State.WITHHELD,
+      "The documents were changed after they had left the filter of what this node sends. Move them"
+          + " back on the receiver, or widen the filter."),
   NO_FLOW(
       State.WITHHELD,
-      "No flow sends this type from this member. Add a flow up for its role, with the right to"
-          + " write, and give the member the labels that the filter uses."),
+      "This node does not send the type. In a fleet, add a flow up for its role, with the right to"
+          + " write, and give the member the labels that the filter uses. In a sync, push the type."),
   REJECTED(
       State.WITHHELD,
       "The receiver rejects the changes. Grant their author the right there, or move the documents"
           + " into the author's filter."),
+  NOT_APPLIED(
+      State.WITHHELD,
+      "The receiver has stored the changes, but lacks a key or a fitting field to show them. The"
+          + " problems in this node's status name it."),
+  RECEIVED_NOT_APPLIED(
+      State.WITHHELD,
+      "This node has received changes that it cannot show. Give it their encryption key, or the"
+          + " fields that their author has."),
+  DELETED_ID(
+      State.LOST,
+      "This node has created documents with DocIDs that another node had deleted. Create them with"
+          + " other values, or with a higher generation of their key."),
   DELETED_DOCUMENT(
       State.LOST,
       "Another node had deleted the documents before it had these changes. The history still has"

@@ -81,7 +81,8 @@ public final class OrderProcessor {
     }
     if (stored != null) {
       ErasureOrder order = stored.order();
-      reclaimer.erase(order.collectionId(), order.select(stored.accepted()));
+      reclaimer.erase(
+          order.collectionId(), order.select(stored.accepted()), !stored.signed().isOwn());
       writeIfUnchanged(
           id,
           stored,

@@ -6,12 +6,13 @@ import io.defradb.db.CommitAdmission;
 import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
+import io.defradb.db.account.AccountStore;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CollectionApplier;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.identity.Generations;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -155,8 +156,16 @@ final class PlannedMerge {
             documents.computeIfAbsent(
                 docId, any -> new MergedDocument(context, target, commit.collection(), docId));
         boolean isLast = commit.cid().equals(last.get(docId));
-        if (document.apply(commit.cid(), commit.block(), isLast) == LogEntry.Op.CREATE) {
-          noteGeneration(commit.collection(), document);
+        switch (document.apply(commit.cid(), commit.block(), isLast)) {
+          case CREATE -> noteGeneration(commit.collection(), document);
+          case DELETE ->
+              DeletedWrites.record(
+                  reader,
+                  new AccountStore(local, () -> new LogReader(target.overlay().snapshot())),
+                  commit.collection(),
+                  docId,
+                  document.state().heads().cids());
+          case UPDATE -> {}
         }
       }
     }

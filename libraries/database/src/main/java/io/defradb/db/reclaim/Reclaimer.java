@@ -3,6 +3,8 @@ package io.defradb.db.reclaim;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.order.OrderMaintainer;
 import io.defradb.db.policy.RetentionPolicy;
@@ -80,6 +82,16 @@ public final class Reclaimer {
    * @throws DefraException UNSUPPORTED for a branchable collection or a view
    */
   public void erase(String collectionId, List<DocId> docIds) {
+    erase(collectionId, docIds, false);
+  }
+
+  /**
+   * Erases documents, like {@link #erase(String, List)}.
+   *
+   * @param isOrderedElsewhere whether another node has chosen them, without knowing this node's
+   *     undelivered changes. These are then recorded as lost
+   */
+  public void erase(String collectionId, List<DocId> docIds, boolean isOrderedElsewhere) {
     for (int from = 0; from < docIds.size(); from += ERASED_AT_ONCE) {
       List<DocId> some = docIds.subList(from, Math.min(docIds.size(), from + ERASED_AT_ONCE));
       database.remove(
@@ -93,10 +105,26 @@ public final class Reclaimer {
                     reason -> {
                       throw new DefraException(ErrorCode.UNSUPPORTED, reason);
                     });
+            if (isOrderedElsewhere) {
+              recordLoss(removal.transaction(), collectionId, some);
+            }
             some.forEach(docId -> removal.erase(collectionId, docId));
             return true;
           });
     }
+  }
+
+  private static void recordLoss(Transaction transaction, String collectionId, List<DocId> docIds) {
+    transaction
+        .catalog()
+        .activeById(collectionId)
+        .ifPresent(
+            collection ->
+                new AccountStore(transaction)
+                    .add(
+                        Reason.ERASED,
+                        collection.name(),
+                        transaction.undelivered(collection, docIds)));
   }
 
   /** Returns whether documents are erased, and no file of the store has their values. */

@@ -2,6 +2,8 @@ package io.defradb.db.retention;
 
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.MarkerIndex;
@@ -89,6 +91,11 @@ final class Execution {
       context.peers().forget(transaction, collection, evicted);
       if (isUnconfirmed) {
         records.set(Figure.UNMARKED_UNTIL, epochSecond);
+        new AccountStore(transaction)
+            .add(
+                Reason.DROPPED_UNCONFIRMED,
+                collection.name(),
+                transaction.undelivered(collection, evicted));
       }
     }
     return this;

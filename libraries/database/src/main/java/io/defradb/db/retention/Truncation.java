@@ -3,6 +3,8 @@ package io.defradb.db.retention;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.policy.RetentionRecords;
@@ -117,6 +119,8 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
         removed.add(docId);
       }
     }
+    new AccountStore(transaction)
+        .add(Reason.DROPPED_UNCONFIRMED, current.name(), transaction.undelivered(current, removed));
     context.peers().forget(transaction, current, removed);
     new RetentionRecords(transaction, current)
         .set(RetentionRecords.Figure.TRUNCATED_AT, context.clock().instant().getEpochSecond());

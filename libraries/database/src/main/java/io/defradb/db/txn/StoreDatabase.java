@@ -5,9 +5,11 @@ import io.defradb.dag.SignatureCheck;
 import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.DeliveryProgress;
 import io.defradb.db.ExternalAccess;
 import io.defradb.db.ReadListener;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.DeliveryMarks;
 import io.defradb.db.apply.SizeLimits;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.CatalogStore;
@@ -68,6 +70,7 @@ public final class StoreDatabase implements Database {
   private final WriteScheduler scheduler = new WriteScheduler(lock);
   private final CommittedState state;
   private volatile @Nullable ReadListener readListener;
+  private volatile DeliveryProgress deliveryProgress = DeliveryMarks::undelivered;
   private volatile @Nullable ExternalAccess externalAccess;
   private long lastId;
   private int open;
@@ -245,6 +248,15 @@ public final class StoreDatabase implements Database {
   @Override
   public void onRead(ReadListener listener) {
     readListener = listener;
+  }
+
+  @Override
+  public void useDeliveryProgress(@Nullable DeliveryProgress progress) {
+    deliveryProgress = progress == null ? DeliveryMarks::undelivered : progress;
+  }
+
+  DeliveryProgress deliveryProgress() {
+    return deliveryProgress;
   }
 
   @Nullable ReadListener readListener() {

@@ -16,6 +16,7 @@ import io.defradb.db.LocalState;
 import io.defradb.db.ReadListener;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.UndeliveredDocuments;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.CommitList;
@@ -122,6 +123,17 @@ final class StoreTransaction implements Transaction {
   @Override
   public long id() {
     return id;
+  }
+
+  @Override
+  public List<DocId> undelivered(CollectionVersion collection, @Nullable List<DocId> docIds) {
+    try (Transaction snapshot = database.begin(true)) {
+      if (snapshot.catalog().activeById(collection.collectionId()).isEmpty()) {
+        return List.of();
+      }
+      var documents = new UndeliveredDocuments(snapshot, collection, database.deliveryProgress());
+      return docIds == null ? documents.all() : documents.among(docIds);
+    }
   }
 
   /** Returns the number of the last commit that it sees. */

@@ -28,10 +28,32 @@ public interface Sync extends AutoCloseable {
    * once.
    *
    * @throws io.defradb.error.DefraException with the code {@code PEER_TIMEOUT} and the cause, if
-   *     the time has passed. The sync continues
+   *     the time has passed, or at once with {@code NOT_DELIVERED} if everything else is done and
+   *     {@link #undelivered} has a problem that waiting cannot end. The sync continues
    * @throws IllegalStateException if the sync is closed
    */
   void awaitSynced(Duration timeout) throws InterruptedException;
+
+  /**
+   * Returns the changes that are withheld or lost, which the status also lists. They stay listed,
+   * also after a restart, until they are delivered after all or acknowledged.
+   *
+   * @throws IllegalStateException if the sync is closed
+   */
+  default List<UndeliveredWrites> undelivered() {
+    return List.of();
+  }
+
+  /**
+   * Removes entries of {@link #undelivered} from the status, until further changes are added to
+   * them. It changes no document, so withheld changes are still delivered when their cause ends.
+   *
+   * @return the entries that were removed. An entry that has changed since it was read stays
+   * @throws IllegalStateException if the sync is closed
+   */
+  default List<UndeliveredWrites> acknowledge(List<UndeliveredWrites> seen) {
+    return List.of();
+  }
 
   /**
    * Fetches the documents that match a filter, also those that retention has evicted. It asks the

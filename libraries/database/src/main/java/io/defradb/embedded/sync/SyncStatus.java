@@ -6,9 +6,10 @@ import java.util.List;
  * The state of a sync at one moment.
  *
  * @param pending number of documents with changes that a named peer has not confirmed; for several
- *     peers the greatest number. Counting stops at {@value #PENDING_MAX}
+ *     peers the greatest number. It is estimated above 10,000, and at most {@value #PENDING_MAX}
  * @param peers IDs of the connected peers
- * @param problems the reasons why changes are not transferred now. The sync retries by itself
+ * @param problems the reasons why changes are not transferred now, or were lost. The sync retries
+ *     by itself
  * @param warnings results that the application may not expect. They do not stop the sync
  */
 public record SyncStatus(
@@ -32,9 +33,9 @@ public record SyncStatus(
     OFFLINE,
     /** Changes are being transferred. */
     SYNCING,
-    /** All known changes were transferred. */
+    /** All known changes were transferred, and none is withheld or lost. */
     SYNCED,
-    /** A peer is connected, but problems hold back some changes. */
+    /** A peer is connected, but some changes are held back or lost. */
     FAILING,
     /** The sync was closed. */
     CLOSED

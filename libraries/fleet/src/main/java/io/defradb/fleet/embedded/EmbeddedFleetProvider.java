@@ -56,8 +56,7 @@ public final class EmbeddedFleetProvider implements FleetProvider {
       var changes = new Signal();
       fleet.progress().onChange(changes::raise);
       connect(fleet, services, token);
-      return new RunningSync(
-          services, new FleetDriver(database.database(), fleet), changes, onClose);
+      return new RunningSync(services, new FleetDriver(services.links(), fleet), changes, onClose);
     } catch (RuntimeException | Error failure) {
       fleet.close();
       services.close();

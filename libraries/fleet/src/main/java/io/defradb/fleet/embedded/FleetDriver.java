@@ -1,7 +1,6 @@
 package io.defradb.fleet.embedded;
 
 import io.defradb.db.Database;
-import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.fleet.flow.FlowStatus;
 import io.defradb.fleet.flow.Flows;
@@ -10,8 +9,9 @@ import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.MemberProgress;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.service.LinkServices;
 import io.defradb.replication.service.sync.SyncDriver;
-import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +21,9 @@ final class FleetDriver extends SyncDriver {
   private final FleetServices fleet;
   private final MemberProgress progress;
 
-  FleetDriver(Database database, FleetServices fleet) {
-    this.database = database;
+  FleetDriver(LinkServices links, FleetServices fleet) {
+    super(links, Set.of());
+    this.database = links.database();
     this.fleet = fleet;
     this.progress = fleet.progress();
   }
@@ -31,13 +32,12 @@ final class FleetDriver extends SyncDriver {
   protected SyncStatus readStatus() {
     boolean isDescribed = progress.isDescribed();
     FlowStatus flows = fleet.flows().status();
-    List<SyncProblem> problems = progress.problems(flows);
-    boolean isComplete = isDescribed && flows.isCaughtUp() && flows.backlog() == 0;
-    return new SyncStatus(
-        state(!flows.connected().isEmpty(), problems, isComplete),
-        (int) Math.min(flows.backlog(), SyncStatus.PENDING_MAX),
+    return status(
+        flows.account(),
+        flows.backlog(),
         flows.connected().stream().map(PeerId::toString).toList(),
-        problems,
+        isDescribed && flows.isCaughtUp(),
+        progress.problems(flows),
         progress.warnings(flows));
   }
 
@@ -93,9 +93,7 @@ final class FleetDriver extends SyncDriver {
         round = 0;
         hasRights = null;
       }
-      if (!hasRecords.getAsBoolean()
-          || !progress.isDescribed()
-          || !flows.isPushed(link.connection().remotePeer(), lastSeq)) {
+      if (!hasRecords.getAsBoolean() || !progress.isDescribed() || !flows.isPushed(lastSeq)) {
         return false;
       }
       if (round == 0) {

@@ -30,9 +30,12 @@ public record FlowStatus(
     warnings = List.copyOf(warnings);
   }
 
-  /** Returns the documents with changes that no hub has acknowledged; an estimate above 10,000. */
+  /**
+   * Returns the documents with changes that are pending, rejected or not shown; an estimate above
+   * 10,000.
+   */
   public long backlog() {
-    return account.pending();
+    return account.unconfirmed();
   }
 
   /** Returns how long the oldest change of the backlog has waited. */

@@ -9,8 +9,8 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
+import io.defradb.replication.job.account.Destinations;
 import io.defradb.replication.job.follow.PeerProblems;
-import io.defradb.replication.job.replicator.Backlog;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.rights.RightsExchange;
 import io.defradb.replication.service.LinkServices;
@@ -21,17 +21,14 @@ import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /**
  * Keeps a member in sync with its hubs, as a plan describes. It has no thread of its own: all steps
@@ -94,6 +91,12 @@ public final class Flows implements AutoCloseable {
             this::publish);
     this.changes = context.tasks().task("Handling local changes", Backoff.LOCAL, this::changed);
     this.subscription = services.events().subscribe(advanced -> noteChange());
+    services.accounting().follow(this::destinations);
+  }
+
+  /** Sets the plan by which the account is computed until the first {@link #update}. */
+  public void expect(FlowPlan stored) {
+    newest = stored;
   }
 
   /** Replaces the plan, and retries what the hubs have rejected. Does not block. */
@@ -122,16 +125,6 @@ public final class Flows implements AutoCloseable {
   /** Requests a hub's rights of protected documents, see {@link RightsExchange#refresh}. */
   public Optional<BooleanSupplier> requestRights(PeerId hub) {
     return services.rights().refresh(hub);
-  }
-
-  /**
-   * Returns a sentence for each collection with local changes that a new plan no longer sends. Call
-   * it before {@link #update}. Reads the store.
-   */
-  public List<String> describeWithheld(FlowPlan next) {
-    return next.linksAll()
-        ? List.of()
-        : new WithheldChanges(services, context.pushes().records).describe(next);
   }
 
   private void apply(FlowPlan next) {
@@ -200,15 +193,9 @@ public final class Flows implements AutoCloseable {
     return links.open.stream().findFirst();
   }
 
-  /**
-   * Returns whether a hub has acknowledged all changes up to a sequence number. Reads the store.
-   */
-  public boolean isPushed(PeerId hub, long lastSeq) {
-    try (Transaction transaction = services.database().begin(true)) {
-      return new Backlog(transaction, hub, newest.pushed(), services.filters())
-          .find(lastSeq, 1)
-          .isEmpty();
-    }
+  /** Returns whether no change up to a sequence number is pending. Reads the store. */
+  public boolean isPushed(long lastSeq) {
+    return services.accounting().isPushed(lastSeq);
   }
 
   /** Returns the first hub to which a link is up. Does not block. */
@@ -220,7 +207,7 @@ public final class Flows implements AutoCloseable {
   public FlowStatus status() {
     Links now = links;
     FlowPlan current = newest;
-    BacklogSize backlog = backlog(current);
+    Account account = services.accounting().read();
     List<SyncProblem> problems = new ArrayList<>(now.problems);
     List<SyncProblem> warnings = new ArrayList<>();
     for (PeerId hub : now.connected()) {
@@ -228,7 +215,8 @@ public final class Flows implements AutoCloseable {
         SyncProblem described = new PeerProblems(hub.toString()).of(problem);
         if (problem.cause().effect() == Problem.Effect.WARNING) {
           warnings.add(described);
-        } else if (problem.cause() != Problem.Cause.UNREACHABLE) {
+        } else if (problem.cause() != Problem.Cause.UNREACHABLE
+            && (problem.docId().isEmpty() || account.unconfirmed() > 0)) { // else acknowledged
           problems.add(described);
         }
       }
@@ -238,17 +226,11 @@ public final class Flows implements AutoCloseable {
             .filter(peer -> now.connected().contains(PeerId.parse(peer.peerId())))
             .mapToLong(Flows::countRejected)
             .sum();
-    Instant oldest = backlog.oldest();
-    Duration age =
-        oldest == null ? Duration.ZERO : Duration.between(oldest, services.clock().instant());
     return new FlowStatus(
         now.connected(),
         now.isCaughtUp && now.plan.equals(current),
-        new Account(
-            backlog.documents(),
-            age.isNegative() ? Duration.ZERO : age,
-            services.accounting().read().entries()),
-        rejected,
+        account,
+        account.unconfirmed() > 0 ? rejected : 0,
         problems,
         warnings);
   }
@@ -266,26 +248,7 @@ public final class Flows implements AutoCloseable {
 
   /** On a hub, returns the other hubs that lack a change from before a time. Reads the store. */
   public List<PeerId> hubsBehind(Instant time) {
-    return hubBacklogs(newest).entrySet().stream()
-        .filter(it -> it.getValue().oldest() != null && it.getValue().oldest().isBefore(time))
-        .map(Map.Entry::getKey)
-        .toList();
-  }
-
-  private Map<PeerId, BacklogSize> hubBacklogs(FlowPlan current) {
-    Map<PeerId, BacklogSize> backlogs = new TreeMap<>();
-    try (Transaction transaction = services.database().begin(true)) {
-      for (PeerAddresses hub : current.hubs()) {
-        if (current.linksAll() && !hub.id().equals(services.host().id())) {
-          boolean hasPushed = !new PushProgress(transaction, hub.id()).filters().isEmpty();
-          backlogs.put(
-              hub.id(),
-              BacklogSize.read(
-                  transaction, hasPushed ? hub.id() : null, current, services.filters()));
-        }
-      }
-    }
-    return backlogs;
+    return newest.linksAll() ? services.accounting().peersBehind(time) : List.of();
   }
 
   /** Counts the rejected documents. Of those that are retried, only the listed ones are known. */
@@ -297,25 +260,27 @@ public final class Flows implements AutoCloseable {
             .count());
   }
 
-  /** Returns the smallest backlog of a device, which needs one hub, and the largest of a hub. */
-  private BacklogSize backlog(FlowPlan current) {
-    if (current.linksAll()) {
-      Collection<BacklogSize> all = hubBacklogs(current).values();
-      return new BacklogSize(
-          all.stream().mapToLong(BacklogSize::documents).max().orElse(0),
-          all.stream()
-              .flatMap(each -> Stream.ofNullable(each.oldest()))
-              .min(Instant::compareTo)
-              .orElse(null));
+  /** Returns a hub's other hubs, or the hubs to which a device has pushed. */
+  private Optional<Destinations> destinations(Transaction transaction) {
+    FlowPlan current = newest;
+    if (current.equals(FlowPlan.NONE)) {
+      return Optional.empty();
     }
-    List<PeerId> hubs = HubRecord.hubs(context.pushes().records);
-    try (Transaction transaction = services.database().begin(true)) {
-      return hubs.stream()
-          .filter(hub -> !new PushProgress(transaction, hub).filters().isEmpty())
-          .map(hub -> BacklogSize.read(transaction, hub, current, services.filters()))
-          .reduce((first, second) -> first.documents() <= second.documents() ? first : second)
-          .orElseGet(() -> BacklogSize.read(transaction, null, current, services.filters()));
-    }
+    List<Optional<PeerId>> peers =
+        (current.linksAll()
+                ? current.hubs().stream()
+                    .map(PeerAddresses::id)
+                    .filter(hub -> !hub.equals(services.host().id()))
+                : HubRecord.hubs(context.pushes().records).stream()
+                    .filter(hub -> !new PushProgress(transaction, hub).filters().isEmpty()))
+            .map(Optional::of)
+            .toList();
+    return Optional.of(
+        new Destinations(
+            current.linksAll() ? Destinations.Kind.HUB : Destinations.Kind.DEVICE,
+            current.pushed(),
+            current.shared(),
+            peers.isEmpty() && !current.linksAll() ? List.of(Optional.empty()) : peers));
   }
 
   /** Ends all links. The progress stays stored. Does not block. */

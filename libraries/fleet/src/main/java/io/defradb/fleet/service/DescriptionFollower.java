@@ -65,6 +65,7 @@ final class DescriptionFollower {
     this.links = links;
     this.flows = flows;
     this.rollout = rollout;
+    records.state().map(FlowPlans::of).ifPresent(flows::expect);
     this.retries = new RetryTimer(links.scheduler(), BACKOFF);
     this.progress =
         store.list(FleetStore.Table.APPLIED).stream()
@@ -122,11 +123,7 @@ final class DescriptionFollower {
   private void attempt(Description description, FleetState state) {
     try {
       links.database().signWholeCommits(description.signsWholeCommits());
-      try {
-        apply(description);
-      } finally { // the flows change even if the schema cannot
-        newNotes.addAll(flows.describeWithheld(FlowPlans.of(state)));
-      }
+      apply(description);
       var retention = new MemberRetention(links.retention(), store);
       state.member().ifPresent(self -> retention.apply(state, self, description));
       List<String> notes = progress.notes;

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -34,7 +35,8 @@ final class FlowPlans {
     Description description = state.description().orElse(null);
     if (description == null || (hubs.isEmpty() && !state.isHub())) {
       // Any hub can provide the description and receive the report that names the problem.
-      return new FlowPlan(otherHubs(state).toList(), false, pushed, pulled);
+      Set<String> shared = description == null ? Set.of() : Set.copyOf(description.collections());
+      return new FlowPlan(otherHubs(state).toList(), false, pushed, pulled, shared);
     }
     for (String name : description.collections()) {
       if (state.isHub()) {
@@ -46,7 +48,7 @@ final class FlowPlans {
         access.down().ifPresent(filter -> pulled.put(name, filter));
       }
     }
-    return new FlowPlan(hubs, state.isHub(), pushed, pulled);
+    return new FlowPlan(hubs, state.isHub(), pushed, pulled, Set.copyOf(description.collections()));
   }
 
   /** Returns the other hubs of a member's group, in its order of preference. */

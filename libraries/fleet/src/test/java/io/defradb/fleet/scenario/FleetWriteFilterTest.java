@@ -318,11 +318,10 @@ class FleetWriteFilterTest {
         });
 
     fleet.await("the device reports", () -> report("north").description() == 2);
-    fleet.awaitState(hub, "north", State.OK);
-    assertThat(report("north").notes())
+    settle();
+    assertThat(north.replication().account().entries())
         .singleElement()
-        .asString()
-        .contains("Pump that no longer flow up: 1.");
+        .matches(entry -> entry.reason().equals("outside_filter") && entry.count() == 1);
     assertThat(hub.replica().state().get("Pump")).isEmpty();
 
     SimulatedFleet.apply(hub, YAML);

@@ -54,13 +54,16 @@ public final class LinkServices {
     receiving = new ReceivingServices(context, transport, isSelective);
     pushing = new PushingServices(context, transport, receiving);
     checking = new CheckingServices(context, transport, receiving, pushing);
-    accounting = new Accounting(context.database(), pushing.replicators);
+    accounting = new Accounting(context.database(), transport.filters, context.clock());
+    pushing.replicators.beforeChange(accounting::noteDelivered);
+    context.database().useDeliveryProgress(accounting);
   }
 
   /** Starts the periodic search for commits that have not arrived, or were lost. */
   void startRecovery() {
     context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
     context.maintain("Looking for lost commits", pushing.recovery::poll);
+    context.maintain("Storing the progress of deliveries", accounting::checkpoint);
   }
 
   public Host host() {
@@ -224,5 +227,6 @@ public final class LinkServices {
     transport.close();
     network.run();
     context.close();
+    accounting.close();
   }
 }

@@ -20,6 +20,7 @@ import io.defradb.replication.DocumentDifference;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.NetworkReach;
+import io.defradb.replication.PeerAccount;
 import io.defradb.replication.PeerInfo;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Replication;
@@ -31,6 +32,7 @@ import io.defradb.replication.job.retention.NetworkRetention;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -255,6 +257,11 @@ final class PeerReplication implements Replication {
   @Override
   public List<PeerStatus> status() {
     return links.pushing.status();
+  }
+
+  @Override
+  public Map<String, PeerAccount> accountsByPeer() {
+    return links.accounting().readByPeer();
   }
 
   @Override

@@ -50,8 +50,19 @@ public record CommitProblems(
    * @param docId {@code null} for a commit of the collection's own chain
    */
   public List<Problem> of(@Nullable DocId docId, Cid cid) {
+    if (docId != null
+        && transaction.markers().erasedAt(collection.collectionId(), docId).isPresent()) {
+      return List.of(
+          new Problem(
+              Cause.DELETED_DOCUMENT,
+              collection.name(),
+              docId.text(),
+              "",
+              "",
+              "the receiving node has erased this document, and drops its changes"));
+    }
     if (!merger.isApplied(cid)) {
-      // A commit that does not wait was applied and removed, or its document is erased.
+      // A commit that does not wait was applied and removed.
       return merger.isStored(cid) ? List.of(missingKey(docId, cid)) : List.of();
     }
     if (transaction.catalog().activeById(collection.collectionId()).isEmpty()) {

@@ -2,55 +2,302 @@ package io.defradb.replication.job.account;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.DeliveryProgress;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.AccountStore;
-import io.defradb.replication.PeerStatus;
-import io.defradb.replication.job.replicator.Replicators;
+import io.defradb.db.account.DeliveryMarks;
+import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.account.Reason;
+import io.defradb.error.DefraException;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.PeerAccount;
+import io.defradb.replication.gate.scope.Scopes;
+import io.defradb.replication.job.replicator.Backlog;
+import io.defradb.replication.job.replicator.FilterCompiler;
+import io.defradb.replication.job.replicator.PushProgress;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
-/** Provides the node's account to every status. Thread-safe; its methods use the store. */
-public final class Accounting {
+/**
+ * Computes the node's account, which every status reads. It joins the backlogs of the replicators,
+ * the commits that filters withhold, the received commits that cannot be applied, and the stored
+ * entries. Thread-safe; its methods use the store.
+ */
+public final class Accounting implements DeliveryProgress {
+  private static final Logger LOG = Loggers.get("net");
+
   private final Database database;
-  private final Replicators replicators;
+  private final FilterCompiler compiler;
+  private final Scopes scopes;
+  private final InstantSource clock;
 
-  public Accounting(Database database, Replicators replicators) {
+  /** Guarded by this. */
+  private final WithheldWrites withheld = new WithheldWrites();
+
+  private volatile Function<Transaction, Optional<Destinations>> source = any -> Optional.empty();
+
+  public Accounting(Database database, FilterCompiler compiler, InstantSource clock) {
     this.database = database;
-    this.replicators = replicators;
+    this.compiler = compiler;
+    this.scopes = new Scopes(compiler::compile);
+    this.clock = clock;
+  }
+
+  /**
+   * Lets a sync or a fleet name the destinations. While it names none, they are the replicators.
+   */
+  public void follow(Function<Transaction, Optional<Destinations>> destinations) {
+    source = destinations;
+  }
+
+  private Outbound outbound(Transaction transaction) {
+    return source
+        .apply(transaction)
+        .map(destinations -> Outbound.of(transaction, destinations, compiler, scopes))
+        .orElseGet(
+            () ->
+                Outbound.ofReplicators(
+                    transaction, PushProgress.peers(transaction), compiler, scopes));
   }
 
   /** Returns the node's whole account. */
-  public Account read() {
-    long pending = replicators.status().stream().mapToLong(PeerStatus::lag).max().orElse(0);
-    return new Account(
-        pending,
-        Duration.ZERO,
-        database.read(transaction -> new AccountStore(transaction).entries()));
+  public synchronized Account read() {
+    return database.read(
+        transaction -> {
+          Outbound outbound = outbound(transaction);
+          return account(outbound.pending(), entries(transaction, derive(outbound, outbound)));
+        });
   }
 
-  /** Acknowledges entries and returns them, see {@link AccountStore#acknowledge}. */
+  /** Returns the part of the account that concerns each replicator, by the ID of its peer. */
+  public synchronized Map<String, PeerAccount> readByPeer() {
+    Map<String, PeerAccount> accounts = new TreeMap<>();
+    try (Transaction transaction = database.begin(true)) {
+      Outbound all = outbound(transaction);
+      for (PeerId peer : PushProgress.peers(transaction)) {
+        Outbound one = Outbound.ofReplicators(transaction, List.of(peer), compiler, scopes);
+        Backlog backlog = one.backlogs.get(0);
+        boolean isPlanned =
+            all.destinations.kind() != Destinations.Kind.REPLICATOR
+                && all.destinations.peers().contains(Optional.of(peer));
+        List<AccountEntry> entries =
+            entries(transaction, derive(all, one)).stream()
+                .filter(entry -> isPlanned || concerns(entry, backlog, transaction))
+                .toList();
+        int index = all.destinations.peers().indexOf(Optional.of(peer));
+        Backlog counted = isPlanned ? all.backlogs.get(index) : backlog;
+        accounts.put(
+            peer.toString(),
+            new PeerAccount(
+                account(counted.size(), entries), isPlanned ? List.of() : backlog.leftOut()));
+      }
+    }
+    return accounts;
+  }
+
+  /** Returns whether an entry is about outgoing changes of a replicated or dropped collection. */
+  private static boolean concerns(AccountEntry entry, Backlog backlog, Transaction transaction) {
+    return !entry.reason().equals(Reason.RECEIVED_NOT_APPLIED.label())
+        && transaction
+            .catalog()
+            .activeByName(entry.collection())
+            .map(collection -> backlog.covers(collection.collectionId()))
+            .orElse(true);
+  }
+
+  private Account account(Backlog.Size pending, List<AccountEntry> entries) {
+    Instant oldest = pending.oldest();
+    Duration age = oldest == null ? Duration.ZERO : Duration.between(oldest, clock.instant());
+    return new Account(pending.documents(), age.isNegative() ? Duration.ZERO : age, entries);
+  }
+
+  /** Computes the node's entries, with what the peers of {@code receivers} do not accept. */
+  private List<DerivedEntry> derive(Outbound outbound, Outbound receivers) {
+    Transaction transaction = outbound.transaction;
+    List<DerivedEntry> derived = new ArrayList<>(withheld.update(transaction, outbound.rules()));
+    derived.addAll(ReceivedWrites.unapplied(transaction));
+    derived.addAll(
+        receivers.backlogs.stream()
+            .flatMap(backlog -> backlog.unaccepted().stream())
+            .collect(
+                Collectors.toMap(
+                    entry -> List.of(entry.reason(), entry.collection()),
+                    entry -> entry,
+                    (one, other) -> one.count() >= other.count() ? one : other))
+            .values());
+    return derived;
+  }
+
+  private static List<AccountEntry> entries(Transaction transaction, List<DerivedEntry> derived) {
+    var store = new AccountStore(transaction);
+    List<AccountEntry> entries = new ArrayList<>(store.entries());
+    derived.forEach(entry -> store.show(entry).ifPresent(entries::add));
+    return entries;
+  }
+
+  /**
+   * Acknowledges entries and returns them, see {@link AccountStore#acknowledge(String, String)}.
+   */
   public List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection) {
-    return acknowledge(store -> store.acknowledge(reason, collection));
+    return acknowledgeIf(AccountStore.selecting(reason, collection));
   }
 
   /** Acknowledges the entries that still have one of some IDs, and returns them. */
   public List<AccountEntry> acknowledge(Set<String> ids) {
-    return acknowledge(store -> store.acknowledge(ids));
+    return acknowledgeIf(entry -> ids.contains(entry.id()));
   }
 
-  private List<AccountEntry> acknowledge(Function<AccountStore, List<AccountEntry>> change) {
+  /** Acknowledges the selected entries, and returns them. */
+  public synchronized List<AccountEntry> acknowledgeIf(Predicate<AccountEntry> isSelected) {
+    List<DerivedEntry> derived;
+    long seq;
+    try (Transaction transaction = database.begin(true)) {
+      Outbound outbound = outbound(transaction);
+      derived = derive(outbound, outbound);
+      seq = transaction.log().newestSeq();
+    }
     return ConflictRetry.OWN.run(
         () -> {
           try (Transaction transaction = database.begin(false)) {
-            List<AccountEntry> entries = change.apply(new AccountStore(transaction));
+            List<AccountEntry> entries =
+                new AccountStore(transaction).acknowledge(isSelected, derived, seq);
             transaction.commit();
             return entries;
           }
         });
+  }
+
+  /** Returns the destinations that lack a pending change from before a time. */
+  public List<PeerId> peersBehind(Instant time) {
+    List<PeerId> behind = new ArrayList<>();
+    try (Transaction transaction = database.begin(true)) {
+      Outbound outbound = outbound(transaction);
+      for (int i = 0; i < outbound.backlogs.size(); i++) {
+        Instant oldest = outbound.backlogs.get(i).size().oldest();
+        if (oldest != null && oldest.isBefore(time)) {
+          outbound.destinations.peers().get(i).ifPresent(behind::add);
+        }
+      }
+    }
+    return behind;
+  }
+
+  /** Returns the backlog of a peer that is to get the documents within some filters. */
+  public Backlog backlog(
+      Transaction transaction, @Nullable PeerId peer, Map<String, String> filters) {
+    return Backlog.planned(transaction, peer, filters, compiler, scopes);
+  }
+
+  /** Returns whether no change up to a log position is pending. */
+  public boolean isPushed(long lastSeq) {
+    return database.read(transaction -> outbound(transaction).isPushed(lastSeq));
+  }
+
+  @Override
+  public Undelivered undelivered(Transaction snapshot, CollectionVersion collection) {
+    return outbound(snapshot).undelivered(collection);
+  }
+
+  /** Stores what a replicator has delivered. Call it before its filters or collections change. */
+  public void noteDelivered(PeerId peer) {
+    Map<String, PushProgress.Delivered> delivered = new HashMap<>();
+    try (Transaction transaction = database.begin(true)) {
+      if (!outbound(transaction).isSufficient(peer)) {
+        return; // another peer may lack these commits
+      }
+      var progress = new PushProgress(transaction, peer);
+      for (String id : progress.filters().keySet()) {
+        progress.delivered(id).ifPresent(mark -> delivered.put(id, mark));
+      }
+    }
+    Map<String, UnaryOperator<DeliveryMarks>> changes = new HashMap<>();
+    delivered.forEach(
+        (id, mark) -> changes.put(id, old -> old.withDelivered(mark.filter(), mark.seq())));
+    store(changes);
+  }
+
+  /** Stores the progress, so that a start need not read the log again. Call it periodically. */
+  public synchronized void checkpoint() {
+    Map<String, UnaryOperator<DeliveryMarks>> changes = new HashMap<>();
+    try (Transaction transaction = database.begin(true)) {
+      Outbound outbound = outbound(transaction);
+      List<WithheldRule> rules = outbound.rules();
+      withheld.nextRound(rules);
+      withheld.update(transaction, rules);
+      for (CollectionVersion collection : transaction.catalog().active()) {
+        String id = collection.collectionId();
+        OptionalLong confirmed = outbound.confirmedSeq(id);
+        WithheldTally tally = withheld.find(id).orElse(null);
+        if (tally != null) {
+          long seq = confirmed.orElse(Long.MAX_VALUE);
+          long complete = Math.min(seq, tally.clearSeq(reason -> true));
+          long settled = Math.min(seq, tally.clearSeq(outbound::isFault));
+          Bytes examination = tally.encode();
+          changes.put(
+              id,
+              old ->
+                  new DeliveryMarks(old.delivered(), settled, examination)
+                      .withDelivered(DeliveryMarks.UNFILTERED, complete));
+        } else if (confirmed.isPresent()) {
+          long seq = confirmed.getAsLong();
+          long complete = outbound.backlogs.stream().anyMatch(it -> it.isFiltered(id)) ? 0 : seq;
+          changes.put(
+              id,
+              old ->
+                  new DeliveryMarks(old.delivered(), seq, Bytes.EMPTY)
+                      .withDelivered(DeliveryMarks.UNFILTERED, complete));
+        }
+      }
+    }
+    store(changes);
+  }
+
+  /** Stores the progress, by which the database tells undelivered writes from now on. */
+  public void close() {
+    database.useDeliveryProgress(null);
+    try {
+      checkpoint();
+    } catch (DefraException failure) {
+      LOG.atWarn()
+          .addKeyValue("Error", failure.getMessage())
+          .log("Storing the progress of deliveries failed");
+    }
+  }
+
+  private void store(Map<String, UnaryOperator<DeliveryMarks>> changes) {
+    if (changes.isEmpty()) {
+      return;
+    }
+    ConflictRetry.OWN.commit(
+        database,
+        transaction ->
+            changes.forEach(
+                (id, change) -> {
+                  DeliveryMarks old = DeliveryMarks.read(transaction.local(), id);
+                  DeliveryMarks next = change.apply(old);
+                  if (!next.equals(old)) {
+                    next.write(transaction.local(), id);
+                  }
+                }));
   }
 }

@@ -1,192 +1,317 @@
 package io.defradb.replication.job.replicator;
 
-import io.defradb.acp.Principal;
+import io.defradb.db.CommitReader;
+import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
-import io.defradb.db.feed.DocumentFilter;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
-import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.PeerAccount;
 import io.defradb.replication.gate.digest.ChainHeads;
-import io.defradb.replication.gate.scope.Scope;
 import io.defradb.replication.gate.scope.Scopes;
+import io.defradb.replication.job.replicator.DocumentSelection.Occasion;
 import io.defradb.replication.job.replicator.SentDocuments.SentDocument;
 import io.defradb.schema.CollectionVersion;
-import java.util.HashMap;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the documents with changes that a peer has not confirmed. It reads one snapshot of the
- * store, and needs no running replicator. Not thread-safe.
+ * Finds the documents with changes that a peer has not confirmed. It asks the {@link
+ * DocumentSelection} that also decides on the pushes. It reads one snapshot of the store, and needs
+ * no running replicator. Not thread-safe.
  */
 public final class Backlog {
+  private static final int COUNTED_MAX = 10_000;
+  private static final int DATED_MAX = 256;
+  private static final int LEFT_OUT_SAMPLE = 2_000;
+
   private final Transaction transaction;
   private final @Nullable PeerId peer;
-  private final @Nullable ReplicatorState state;
-  private final Map<String, Pushed> collections = new HashMap<>();
+  private final ReplicatorState state;
+  private final DocumentSelection.Receiver receiver;
+  private final DocumentMatcher matcher;
+  private final UnconfirmedDocuments unconfirmed;
 
   /**
-   * A collection that is to be pushed.
+   * The pending documents. Above {@value #COUNTED_MAX} their number is estimated, so that the cost
+   * of reading it does not grow with the backlog.
    *
-   * @param backfill the DocID after which no document was pushed; {@code null} if all existing
-   *     documents have been pushed
+   * @param oldest when the oldest change was made, as far as it was examined; {@code null} = none
    */
-  private record Pushed(
-      CollectionVersion version, Predicate<DocId> matches, @Nullable String backfill) {}
+  public record Size(long documents, @Nullable Instant oldest) {
+    /** Has no documents. */
+    public static final Size EMPTY = new Size(0, null);
+  }
+
+  /** A peer that may read everything. {@code scopes} is given if it gets documents that left. */
+  private record Receiver(@Nullable Scopes scopes) implements DocumentSelection.Receiver {
+    @Override
+    public boolean mayRead(Transaction transaction, String collectionId, @Nullable DocId docId) {
+      return true;
+    }
+
+    @Override
+    public boolean hasLeftFlow(
+        Transaction transaction, String collectionId, String filter, DocId docId, long afterSeq) {
+      CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
+      return scopes != null
+          && collection != null
+          && scopes.matching(transaction, collection, filter).lastSharedSeq(docId) > afterSeq;
+    }
+  }
+
+  private Backlog(
+      Transaction transaction,
+      @Nullable PeerId peer,
+      ReplicatorState state,
+      FilterCompiler compiler,
+      @Nullable Scopes scopes) {
+    this.transaction = transaction;
+    this.peer = peer;
+    this.state = state;
+    this.receiver = new Receiver(scopes);
+    this.matcher = new DocumentMatcher(compiler);
+    this.unconfirmed = new UnconfirmedDocuments(transaction, peer, state);
+  }
+
+  /** Returns the backlog of a replicator as it is stored. */
+  public static Backlog stored(Transaction transaction, PeerId peer, FilterCompiler compiler) {
+    return new Backlog(transaction, peer, read(transaction, peer), compiler, null);
+  }
 
   /**
-   * Prepares the search. It includes documents that have entered and left a filter since the last
-   * push.
+   * Returns the backlog that a replicator has once a sync or a fleet has set it. It includes
+   * documents that have entered and left a filter since the last push.
    *
    * @param peer {@code null} if the peer was never connected
    * @param filters the filters as JSON, by the names of the collections that are to be pushed
    */
-  public Backlog(
+  public static Backlog planned(
       Transaction transaction,
       @Nullable PeerId peer,
       Map<String, String> filters,
-      FilterCompiler compiler) {
-    this.transaction = transaction;
-    this.peer = peer;
-    this.state = peer == null ? null : ReplicatorStore.read(transaction.local(), peer);
+      FilterCompiler compiler,
+      Scopes scopes) {
+    Map<String, String> byId = new TreeMap<>();
     filters.forEach(
         (name, filter) ->
-            transaction.catalog().activeByName(name).ifPresent(it -> add(it, filter, compiler)));
+            transaction
+                .catalog()
+                .activeByName(name)
+                .ifPresent(collection -> byId.put(collection.collectionId(), filter)));
+    ReplicatorState known = read(transaction, peer);
+    List<String> added = new ArrayList<>(byId.keySet());
+    added.removeAll(known.collectionIds());
+    ReplicatorState state =
+        known.withTargets(List.of(), byId.keySet(), List.of()).restartBackfill(added);
+    return new Backlog(
+        transaction, peer, ReplicatorChanges.withFilters(state, known, byId), compiler, scopes);
   }
 
-  private void add(CollectionVersion version, String filter, FilterCompiler compiler) {
-    String id = version.collectionId();
-    collections.put(
-        id, new Pushed(version, matcher(version, filter, compiler), backfill(id, filter)));
+  private static ReplicatorState read(Transaction transaction, @Nullable PeerId peer) {
+    ReplicatorState stored = peer == null ? null : ReplicatorStore.read(transaction.local(), peer);
+    return stored == null
+        ? ReplicatorState.empty(Instant.EPOCH, transaction.log().newestSeq())
+        : stored;
   }
 
-  private Predicate<DocId> matcher(
-      CollectionVersion collection, String filter, FilterCompiler compiler) {
-    if (filter.equals(CollectionFilter.NONE)) {
-      return any -> true;
-    }
-    try {
-      DocumentFilter.Test test = compiler.compile(collection, filter, transaction.catalog());
-      Scope flow = new Scopes(compiler::compile).matching(transaction, collection, filter);
-      String id = collection.collectionId();
-      long pushedSeq = state == null || backfill(id, filter) != null ? 0 : state.position(id);
-      return docId ->
-          isSelected(collection, test, docId, () -> flow.lastSharedSeq(docId) > pushedSeq);
-    } catch (DefraException mismatch) {
-      return any -> true; // the whole collection waits until the filter fits
-    }
+  /** Returns whether a collection is pushed, completely or by a filter. */
+  public boolean covers(String collectionId) {
+    return state.collectionIds().contains(collectionId);
   }
 
-  /** Returns whether {@link DocumentSelection} will push a changed document. */
-  private boolean isSelected(
-      CollectionVersion collection,
-      DocumentFilter.Test filter,
-      DocId docId,
-      BooleanSupplier hasLeftFlow) {
-    SentDocument sent =
-        peer == null
-            ? null
-            : SentDocuments.find(
-                transaction.local(), peer, collection.collectionId(), docId.text());
-    if (transaction.documents(Principal.NODE).get(collection, docId, false).isEmpty()) {
-      return sent != null;
-    }
-    return sent != null && sent.isUpdated()
-        || DocumentMatcher.matches(transaction, collection, filter, docId)
-        || hasLeftFlow.getAsBoolean();
-  }
-
-  private @Nullable String backfill(String collectionId, String filter) {
-    return state != null
-            && state.collectionIds().contains(collectionId)
-            && filter.equals(state.filter(collectionId))
-        ? state.backfill().get(collectionId)
-        : "";
+  public boolean isFiltered(String collectionId) {
+    return state.isFiltered(collectionId);
   }
 
   /** Returns whether a document belongs to those that the peer is to have. */
   public boolean isPushed(CollectionVersion collection, DocId docId) {
-    Pushed pushed = collections.get(collection.collectionId());
-    return pushed != null && pushed.matches.test(docId);
+    return covers(collection.collectionId()) && selects(docId, Occasion.CHANGED);
+  }
+
+  /** Returns whether the next pushes will take a document because of a log entry. */
+  public boolean isQueued(CollectionVersion collection, DocId docId, long seq) {
+    String id = collection.collectionId();
+    return covers(id)
+        && ((seq > state.position(id) && selects(docId, Occasion.CHANGED))
+            || (LogSegment.isAhead(docId, state.backfill().get(id))
+                && selects(docId, Occasion.EXISTING)));
+  }
+
+  /** Returns whether the peer is to get the commit of a log entry, and has not stored it. */
+  public boolean lacks(CollectionVersion collection, DocId docId, long seq) {
+    return unconfirmed.isMissing(docId) || isQueued(collection, docId, seq);
   }
 
   /**
-   * Returns at most {@code max} unconfirmed documents.
-   *
-   * @param lastSeq later log entries are ignored
+   * Returns whether a commit after the one that has moved its document out of the filter is sent
+   * all the same: with the document's last push, or with its deletion.
    */
-  public Set<DocId> find(long lastSeq, int max) {
+  public boolean isSentOutsideFilter(
+      CollectionVersion collection, StoredDocument document, long seq) {
+    SentDocument sent =
+        SentDocuments.find(
+            transaction.local(), peer, collection.collectionId(), document.docId().text());
+    return sent != null && (document.isDeleted() || seq <= sent.leftSeq());
+  }
+
+  /** Returns whether a document is pushed, or waits until its collection's filter fits. */
+  private boolean selects(DocId docId, Occasion occasion) {
+    DocumentSelection selection = selection();
+    return selection.selects(docId, occasion) || !selection.paused().isEmpty();
+  }
+
+  private DocumentSelection selection() {
+    return new DocumentSelection(transaction, peer, state, receiver, matcher);
+  }
+
+  /** Returns the log position up to which the peer has stored what it is to get of a collection. */
+  public long confirmedSeq(String collectionId) {
+    return unconfirmed.confirmedSeq(collectionId);
+  }
+
+  /** Returns the documents that the peer rejects, or stores without showing them. */
+  public List<DerivedEntry> unaccepted() {
+    return unconfirmed.unaccepted();
+  }
+
+  /** Returns whether no change up to a log position is pending. */
+  public boolean isDone(long lastSeq) {
+    return pending(lastSeq, 1).isEmpty();
+  }
+
+  /** Returns the unaccepted documents, and at most {@code max} pending ones. */
+  public Set<DocId> find(int max) {
+    Set<DocId> found = pending(Long.MAX_VALUE, max);
+    found.addAll(unconfirmed.unacceptedDocuments());
+    return found;
+  }
+
+  private Set<DocId> pending(long lastSeq, int max) {
     Set<DocId> found = new HashSet<>();
+    Set<DocId> unaccepted = unconfirmed.unacceptedDocuments();
     Predicate<DocId> add =
         docId -> {
-          if (found.size() < max) {
+          if (found.size() < max && !unaccepted.contains(docId)) {
             found.add(docId);
           }
           return found.size() < max;
         };
-    collections.values().forEach(pushed -> addExisting(pushed, add));
-    if (peer != null && state != null) {
-      addFailed(peer, add);
-      addChanged(new Origin.Remote(peer.toString()), state, lastSeq, add);
+    state.backfill().forEach((id, last) -> addExisting(id, last, add));
+    if (unconfirmed.failed().allMatch(add)) {
+      addChanged(lastSeq, add);
     }
     return found;
   }
 
-  private void addExisting(Pushed pushed, Predicate<DocId> add) {
-    String last = pushed.backfill;
-    if (last != null) {
+  private void addExisting(String collectionId, String last, Predicate<DocId> add) {
+    CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
+    if (collection != null) {
       transaction
           .commits()
           .scanHeads(
-              pushed.version,
+              collection,
               last.isEmpty() ? ChainHeads.COLLECTION : new DocId(last),
               null,
               (docId, heads) ->
-                  docId.text().equals(last) || !pushed.matches.test(docId) || add.test(docId));
+                  docId.text().equals(last)
+                      || !selects(docId, Occasion.EXISTING)
+                      || add.test(docId));
     }
   }
 
-  /** Adds the documents whose push has failed, and those that the peer rejects or does not show. */
-  private void addFailed(PeerId target, Predicate<DocId> add) {
-    for (String name : ReplicatorStore.unconfirmed(transaction.local(), target)) {
-      var docId = new DocId(name);
-      if (transaction.commits().collectionOf(docId).filter(collections::containsKey).isPresent()
-          && !add.test(docId)) {
-        return;
-      }
-    }
-  }
-
-  private void addChanged(
-      Origin fromPeer, ReplicatorState progress, long lastSeq, Predicate<DocId> add) {
+  private void addChanged(long lastSeq, Predicate<DocId> add) {
+    Origin fromPeer = new Origin.Remote(String.valueOf(peer));
     Set<DocId> received = new HashSet<>(); // the peer has them, even if they have ceased to match
-    try (LogReader.Entries entries = transaction.log().after(progress.cursor())) {
+    try (LogReader.Entries entries = transaction.log().after(state.cursor())) {
       for (LogEntry entry = entries.next();
           entry != null && entry.seq() <= lastSeq;
           entry = entries.next()) {
         DocId docId = entry.docId();
-        Pushed pushed = collections.get(LoggedCollection.id(transaction, entry));
+        String id = LoggedCollection.id(transaction, entry);
         if (docId == null
-            || pushed == null
-            || entry.seq() <= progress.position(pushed.version.collectionId())) {
+            || !state.covers(id, docId)
+            || entry.seq() <= state.position(id)
+            || entry.kind() == LogEntry.Kind.ERASURE) {
           continue;
         }
         if (entry.origin().equals(fromPeer)) {
           if (received.size() < ReplicatorTask.PENDING_MAX) {
             received.add(docId);
           }
-        } else if ((received.contains(docId) || pushed.matches.test(docId)) && !add.test(docId)) {
+          if (state.isFiltered(id) && selection().selectsReturned(docId) && !add.test(docId)) {
+            return;
+          }
+        } else if (selects(docId, received.contains(docId) ? Occasion.RECEIVED : Occasion.CHANGED)
+            && !add.test(docId)) {
           return;
         }
       }
     }
+  }
+
+  /** Counts the pending documents. */
+  public Size size() {
+    Set<DocId> found = pending(Long.MAX_VALUE, COUNTED_MAX);
+    if (found.size() < COUNTED_MAX) {
+      return found.isEmpty() ? Size.EMPTY : new Size(found.size(), oldest(found));
+    }
+    long count = transaction.log().newestSeq() - state.cursor() + unconfirmed.failed().count();
+    for (Map.Entry<String, String> rest : state.backfill().entrySet()) {
+      count +=
+          DocumentSample.after(transaction, rest.getKey(), rest.getValue(), COUNTED_MAX)
+              .filter(docId -> selects(docId, Occasion.EXISTING))
+              .estimate();
+    }
+    return new Size(Math.max(COUNTED_MAX, count), oldest(found));
+  }
+
+  private @Nullable Instant oldest(Set<DocId> found) {
+    CommitReader commits = transaction.commits();
+    List<Instant> times = new ArrayList<>();
+    found.stream()
+        .limit(DATED_MAX)
+        .flatMap(docId -> commits.compositeHeads(docId).stream().flatMap(List::stream))
+        .flatMap(head -> commits.entry(head).stream())
+        .forEach(entry -> times.add(entry.time()));
+    try (LogReader.Entries entries = transaction.log().after(state.cursor())) {
+      entries.stream()
+          .takeWhile(entry -> entry.seq() <= state.cursor() + COUNTED_MAX)
+          .filter(entry -> found.contains(entry.docId()))
+          .findFirst()
+          .ifPresent(entry -> times.add(entry.time()));
+    }
+    return times.stream().min(Instant::compareTo).orElse(null);
+  }
+
+  /** Returns the documents that each filter does not select. */
+  public List<PeerAccount.LeftOut> leftOut() {
+    List<PeerAccount.LeftOut> all = new ArrayList<>();
+    for (String id : state.filters().keySet()) {
+      CollectionVersion collection = transaction.catalog().activeById(id).orElse(null);
+      if (collection != null && state.isFiltered(id)) {
+        DocumentSample sample =
+            DocumentSample.after(transaction, id, "", LEFT_OUT_SAMPLE)
+                .filter(docId -> !selects(docId, Occasion.CHANGED));
+        List<String> docIds =
+            sample.docIds().stream().limit(AccountEntry.SAMPLES_MAX).map(DocId::text).toList();
+        all.add(
+            new PeerAccount.LeftOut(
+                collection.name(), state.filter(id), sample.estimate(), docIds));
+      }
+    }
+    return all;
   }
 }

@@ -312,8 +312,13 @@ final class BatchReader {
             items.add(changedDocument(docId, transaction, isUnchecked, choice, changed::contains));
           }
         });
-    segment.received.forEach(
-        docId -> selection.selects(docId, Occasion.RECEIVED)); // nothing to push
+    for (DocId docId : segment.received) {
+      if (selection.selectsReturned(docId)) {
+        items.add(
+            changedDocument(
+                docId, transaction, isUnchecked, (all, shared) -> shared, any -> false));
+      }
+    }
     return items;
   }
 

@@ -1,8 +1,11 @@
 package io.defradb.replication.job.replicator;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.CommitReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.OwnCommits;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
@@ -12,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a replicator's filters to a batch of documents to decide which are pushed to the peer,
@@ -22,9 +26,9 @@ import java.util.TreeSet;
  */
 final class DocumentSelection {
   private final Transaction transaction;
-  private final PeerId peer;
+  private final @Nullable PeerId peer;
   private final ReplicatorState state;
-  private final PushRecipient recipient;
+  private final Receiver recipient;
   private final DocumentMatcher matcher;
   private final List<SentDocument> entering = new ArrayList<>();
   private final List<SentDocument> leaving = new ArrayList<>();
@@ -40,11 +44,21 @@ final class DocumentSelection {
     EXISTING
   }
 
+  /** The decisions that depend on the peer. */
+  interface Receiver {
+    /** Returns whether the peer may receive a document, or the collection's own chain. */
+    boolean mayRead(Transaction transaction, String collectionId, @Nullable DocId docId);
+
+    /** Returns whether the peer gets a document that was within a filter after a log position. */
+    boolean hasLeftFlow(
+        Transaction transaction, String collectionId, String filter, DocId docId, long afterSeq);
+  }
+
   DocumentSelection(
       Transaction transaction,
-      PeerId peer,
+      @Nullable PeerId peer,
       ReplicatorState state,
-      PushRecipient recipient,
+      Receiver recipient,
       DocumentMatcher matcher) {
     this.transaction = transaction;
     this.peer = peer;
@@ -88,20 +102,22 @@ final class DocumentSelection {
     if (matcher.mismatch(transaction, collection, filter) != null) {
       paused.add(collectionId);
       if (isReceived && !isUpdated) {
-        entering.add(new SentDocument(collectionId, docId, true));
+        entering.add(new SentDocument(collectionId, docId));
       }
       return false;
     }
     boolean wasSentBefore = last == null && filter.wasWhole() && occasion == Occasion.EXISTING;
     if (document.isDeleted() && !filter.isRemoved()) {
-      if (wasSentBefore) { // the peer may not know of the deletion yet
-        entering.add(new SentDocument(collectionId, docId, true));
+      boolean hasEarlierCopy =
+          wasSentBefore || (last == null && isCopyOfFlow(collection, filter, document.docId()));
+      if (hasEarlierCopy) { // the peer may not know of the deletion yet
+        entering.add(new SentDocument(collectionId, docId));
       }
-      return last != null || isReceived || wasSentBefore;
+      return last != null || isReceived || hasEarlierCopy;
     }
     if (matcher.matches(transaction, collection, filter, document)) {
       if (!isUpdated) {
-        entering.add(new SentDocument(collectionId, docId, true));
+        entering.add(new SentDocument(collectionId, docId));
       }
       return true;
     }
@@ -112,9 +128,57 @@ final class DocumentSelection {
             || recipient.hasLeftFlow(
                 transaction, collectionId, filter.json(), document.docId(), pushedSeq);
     if (hasLeft || wasSentBefore) {
-      leaving.add(new SentDocument(collectionId, docId, false));
+      long leftSeq = hasLeft ? transaction.log().newestSeq() : 0;
+      leaving.add(new SentDocument(collectionId, docId, false, leftSeq));
     }
     return hasLeft;
+  }
+
+  /** Returns whether this node has deleted a document of a flow that it has got from elsewhere. */
+  private boolean isCopyOfFlow(CollectionVersion collection, CollectionFilter filter, DocId docId) {
+    var own = new OwnCommits(transaction.commits());
+    List<Cid> heads = transaction.commits().compositeHeads(docId).orElse(List.of());
+    return recipient.hasLeftFlow(transaction, collection.collectionId(), filter.json(), docId, 0)
+        && heads.stream()
+            .flatMap(head -> transaction.commits().entry(head).stream())
+            .anyMatch(OwnCommits::isOwn)
+        && own.creation(heads).filter(OwnCommits::isOwn).isEmpty();
+  }
+
+  /**
+   * Returns whether a document is pushed of which only the peer has changed something. That is the
+   * case if the peer has moved it back into the filter, and lacks the changes made meanwhile.
+   */
+  boolean selectsReturned(DocId docId) {
+    int entered = entering.size();
+    int left = leaving.size();
+    if (!selects(docId, Occasion.RECEIVED)) {
+      return false;
+    }
+    boolean isPushed = hasUnsentHead(docId, entering.size() > entered);
+    if (!isPushed) {
+      leaving
+          .subList(left, leaving.size())
+          .replaceAll(it -> new SentDocument(it.collectionId(), it.docId(), false, 0));
+    }
+    return isPushed;
+  }
+
+  private boolean hasUnsentHead(DocId docId, boolean hasEntered) {
+    CommitReader commits = transaction.commits();
+    List<Cid> heads = commits.compositeHeads(docId).orElse(List.of());
+    String id = heads.size() > 1 ? commits.collectionOf(docId).orElse("") : "";
+    if (!state.isFiltered(id)) {
+      return false;
+    }
+    SentDocument last = SentDocuments.find(transaction.local(), peer, id, docId.text());
+    Origin fromPeer = new Origin.Remote(String.valueOf(peer));
+    return (last == null || !last.isUpdated())
+        && heads.stream()
+            .flatMap(head -> commits.entry(head).stream())
+            .anyMatch(head -> !head.origin().equals(fromPeer))
+        && (hasEntered
+            || recipient.hasLeftFlow(transaction, id, state.filter(id), docId, state.position(id)));
   }
 
   /**

@@ -113,7 +113,7 @@ final class LogSegment {
    * @param docId {@code null} for the collection's own chain, which comes last
    * @param last the last existing document that was pushed, {@code null} = all were
    */
-  private static boolean isAhead(@Nullable DocId docId, @Nullable String last) {
+  static boolean isAhead(@Nullable DocId docId, @Nullable String last) {
     return last != null && (docId == null || docId.text().compareTo(last) > 0);
   }
 

@@ -38,6 +38,23 @@ public final class PushProgress implements PushedDocuments {
     this.state = ReplicatorStore.read(transaction.local(), peer);
   }
 
+  /** States that the peer has the commits within a filter up to a log position. */
+  public record Delivered(String filter, long seq) {}
+
+  /** Returns the peers that have a replicator. */
+  public static List<PeerId> peers(Transaction transaction) {
+    return List.copyOf(ReplicatorStore.all(transaction.local()).keySet());
+  }
+
+  /** Returns what was delivered of a collection; empty if it is not pushed. */
+  public Optional<Delivered> delivered(String collectionId) {
+    if (state == null || !state.collectionIds().contains(collectionId)) {
+      return Optional.empty();
+    }
+    long seq = new UnconfirmedDocuments(transaction, peer, state).confirmedSeq(collectionId);
+    return Optional.of(new Delivered(state.filter(collectionId), seq));
+  }
+
   /** Returns the filters as JSON, by the IDs of the pushed collections. */
   public Map<String, String> filters() {
     Map<String, String> filters = new TreeMap<>();

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
  * Holds the identity and the trust of the peer to which documents are pushed, and asks its view
  * about them. Without any policies, the identity is not requested. Thread-safe.
  */
-final class PushRecipient {
+final class PushRecipient implements DocumentSelection.Receiver {
   private static final Logger LOG = Loggers.get("net");
 
   private final Database database;
@@ -116,7 +116,8 @@ final class PushRecipient {
    * Returns whether the peer may receive a document. {@code docId} is {@code null} for the
    * collection's own chain, which names all its documents.
    */
-  boolean mayRead(Transaction transaction, String collectionId, @Nullable DocId docId) {
+  @Override
+  public boolean mayRead(Transaction transaction, String collectionId, @Nullable DocId docId) {
     PeerView view = view(transaction);
     Scope scope = scope(view, collectionId);
     boolean mayRead = view.mayPush(collectionId, docId, known.isTrusted);
@@ -150,7 +151,8 @@ final class PushRecipient {
    * Returns whether a document has left a filter after a log position, if that filter is that of a
    * sync, or the flow to a hub. The hub then gets the changes that were made within the flow.
    */
-  boolean hasLeftFlow(
+  @Override
+  public boolean hasLeftFlow(
       Transaction transaction, String collectionId, String filter, DocId docId, long afterSeq) {
     if (views.rules().flows().sendsDepartures()) {
       return transaction

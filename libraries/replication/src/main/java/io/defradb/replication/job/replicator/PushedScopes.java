@@ -51,6 +51,7 @@ final class PushedScopes {
       }
     }
     if (!now.equals(before)) {
+      store.beforeChange().accept(peer);
       Map<String, String> changed = new HashMap<>(before);
       changed.entrySet().removeAll(now.entrySet());
       if (!changed.isEmpty()) {

@@ -36,7 +36,7 @@ final class ReplicatorProblems {
   private static final int DOCUMENTS_MAX = 100;
 
   /** Number of problems with one cause, collection and field after which no more are listed. */
-  private static final int SIMILAR_MAX = 10;
+  static final int SIMILAR_MAX = 10;
 
   private final ProblemStore store;
   private final ProblemLog log;
@@ -226,6 +226,9 @@ final class ReplicatorProblems {
 
   /** Returns whether a warning is obsolete, because this node shows the same result by now. */
   private static boolean isSettled(Problem problem, Transaction transaction) {
+    if (problem.isErasure()) {
+      return transaction.commits().heads(new DocId(problem.docId())).isEmpty();
+    }
     return problem.cause().effect() == Problem.Effect.WARNING && hasCommit(problem, transaction);
   }
 

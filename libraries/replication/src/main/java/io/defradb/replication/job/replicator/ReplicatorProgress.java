@@ -83,6 +83,7 @@ final class ReplicatorProgress implements RetryQueue {
   @Override
   public void reported(List<PushItem> items, BatchDelivery.Result result) {
     removeAccepted(items, result);
+    new DiscardedPushes(store.database(), peer).record(result);
     if (!result.rejected().isEmpty()) {
       addRejected(result.rejected());
     }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,8 +38,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For the names see {@link PeerEntries}, and for the documents of filtered collections {@link
  * SentDocuments}.
+ *
+ * @param beforeChange is called before the collections, filters or scopes of a replicator change
  */
-record ReplicatorStore(Database database) {
+record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
+  ReplicatorStore(Database database) {
+    this(database, peer -> {});
+  }
 
   Map<PeerId, ReplicatorState> all() {
     return database.read(transaction -> all(transaction.local()));

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
 
   private final EventBus.Subscription subscription;
   private volatile boolean isClosed;
+  private volatile Consumer<PeerId> beforeChange = peer -> {};
 
   /**
    * Creates the manager. {@code retryIntervals} are the delays between retries of pending
@@ -72,10 +74,15 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
     this.database = database;
     this.filterCompiler = filterCompiler;
     this.host = host;
-    this.store = new ReplicatorStore(database);
+    this.store = new ReplicatorStore(database, peer -> beforeChange.accept(peer));
     this.setting = new ReplicatorTask.Setting(target, scheduler, clock, retryIntervals);
     this.subscription = events.subscribe(advanced -> tasks.values().forEach(ReplicatorTask::wake));
     host.listen(this);
+  }
+
+  /** Sets the listener that is called before a replicator changes what it selects. */
+  public void beforeChange(Consumer<PeerId> listener) {
+    beforeChange = listener;
   }
 
   /** Resumes the stored replicators. */
@@ -152,6 +159,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
     if (isTrusted) {
       store.find(target.id()).ifPresent(known -> pending.addAll(known.docIds()));
     }
+    beforeChange.accept(target.id());
     ReplicatorState empty = ReplicatorState.empty(setting.clock().instant(), lastSeq);
     Set<String> added = docIds.isEmpty() ? ids : Set.of();
     ReplicatorState state =
@@ -230,6 +238,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
 
   /** Removes the collections with the selected IDs from a peer's replicator, if it has one. */
   public synchronized void removeIf(PeerId peer, Predicate<String> isRemoved) {
+    beforeChange.accept(peer);
     ReplicatorState left =
         store.change(
             peer,

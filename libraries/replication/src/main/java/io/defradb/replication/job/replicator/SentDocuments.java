@@ -5,6 +5,8 @@ import io.defradb.db.Database;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * 'd' | peer ID text | 00 | collection ID | 00 | DocID -> 01: the peer receives its changes
  *                                                         00: it has ceased to match
+ *                                                         | optionally seq varint: its last push
  * </pre>
  */
 final class SentDocuments {
@@ -30,9 +33,17 @@ final class SentDocuments {
 
   /** Returns the entry of a document; {@code null} if the peer does not have it. */
   static @Nullable SentDocument find(
-      LocalState local, PeerId peer, String collectionId, String docId) {
-    byte[] stored = local.get(Space.REPLICATOR, ascii(prefix(peer, collectionId) + docId));
-    return stored == null ? null : new SentDocument(collectionId, docId, stored[0] == 1);
+      LocalState local, @Nullable PeerId peer, String collectionId, String docId) {
+    byte[] stored =
+        peer == null
+            ? null
+            : local.get(Space.REPLICATOR, ascii(prefix(peer, collectionId) + docId));
+    return stored == null ? null : decode(collectionId, docId, stored);
+  }
+
+  private static SentDocument decode(String collectionId, String docId, byte[] stored) {
+    var in = new ByteSource(stored);
+    return new SentDocument(collectionId, docId, in.octet() == 1, in.isAtEnd() ? 0 : in.varint());
   }
 
   static void put(LocalState local, PeerId peer, Collection<SentDocument> documents) {
@@ -40,7 +51,9 @@ final class SentDocuments {
       local.put(
           Space.REPLICATOR,
           ascii(prefix(peer, document.collectionId()) + document.docId()),
-          new byte[] {(byte) (document.isUpdated() ? 1 : 0)});
+          document.isUpdated()
+              ? new byte[] {1}
+              : new ByteSink().octet(0).varint(document.leftSeq()).toBytes());
     }
   }
 
@@ -57,7 +70,7 @@ final class SentDocuments {
       for (LocalState.Entry entry :
           snapshot.list(Space.REPLICATOR, prefix, next, REMOVED_AT_ONCE)) {
         String key = new String(entry.key(), StandardCharsets.US_ASCII);
-        page.add(new SentDocument(id, key.substring(prefix.length), entry.value()[0] == 1));
+        page.add(decode(id, key.substring(prefix.length), entry.value()));
         next = ascii(key + '\0');
       }
       if (page.isEmpty()) {
@@ -101,6 +114,12 @@ final class SentDocuments {
    * whether the peer still receives that document's changes.
    *
    * @param isUpdated whether the peer receives its changes; false after it has ceased to match
+   * @param leftSeq the end of the log when it was pushed for the last time; 0 if it is unknown
    */
-  record SentDocument(String collectionId, String docId, boolean isUpdated) {}
+  record SentDocument(String collectionId, String docId, boolean isUpdated, long leftSeq) {
+    /** Creates the record of a document whose changes the peer receives. */
+    SentDocument(String collectionId, String docId) {
+      this(collectionId, docId, true, 0);
+    }
+  }
 }

@@ -186,7 +186,7 @@ final class GossipSession implements PeerLink.Session {
       this.collection = collection;
       try (Transaction transaction = context.database().begin(true)) {
         lastSeq = transaction.log().newestSeq();
-        unacknowledged = context.backlog(transaction, peer).find(lastSeq, SyncStatus.PENDING_MAX);
+        unacknowledged = context.backlog(transaction, peer).find(SyncStatus.PENDING_MAX);
       }
     }
 
@@ -194,7 +194,7 @@ final class GossipSession implements PeerLink.Session {
      * Checks documents. Protected documents are left out, because either side may withhold them.
      */
     void check(List<DocId> docIds, Map<DocId, List<Cid>> peerHeads) {
-      if (collection.policy() != null || unacknowledged.size() == SyncStatus.PENDING_MAX) {
+      if (collection.policy() != null || unacknowledged.size() >= SyncStatus.PENDING_MAX) {
         return;
       }
       try (Transaction transaction = context.database().begin(true)) {

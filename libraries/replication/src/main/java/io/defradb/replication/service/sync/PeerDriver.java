@@ -1,16 +1,19 @@
 package io.defradb.replication.service.sync;
 
+import io.defradb.db.Transaction;
+import io.defradb.db.account.Account;
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
+import io.defradb.replication.job.account.Destinations;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
@@ -21,26 +24,41 @@ final class PeerDriver extends SyncDriver {
   private final PeerLinks links;
 
   PeerDriver(SyncContext context, List<Multiaddr> peers) {
+    super(context.links(), Destinations.EXPECTED_BY_SYNC);
     this.context = context;
     this.links = new PeerLinks(context, peers);
   }
 
+  /** Local peers pull by themselves, so only the named peers are destinations. */
+  private Destinations destinations() {
+    return new Destinations(
+        Destinations.Kind.SYNC,
+        context.settings().pushed(),
+        Set.copyOf(context.settings().collections()),
+        links.all().stream()
+            .filter(link -> link.role.isNamed())
+            .map(link -> Optional.ofNullable(link.role.id()))
+            .toList());
+  }
+
   void start() {
+    context.links().accounting().follow(transaction -> Optional.of(destinations()));
     links.start();
   }
 
   @Override
   protected SyncStatus readStatus() {
-    int pending = 0;
+    Account account = context.links().accounting().read();
+    long pending = account.unconfirmed();
     boolean isCaughtUp = true;
     Set<String> peers = new TreeSet<>();
     List<SyncProblem> problems = new ArrayList<>();
     List<SyncProblem> warnings = new ArrayList<>();
     for (PeerLink link : links.all()) {
       LinkState.Report report = link.state.report();
-      Set<DocId> backlog = new HashSet<>(backlog(link, Long.MAX_VALUE, SyncStatus.PENDING_MAX));
-      backlog.addAll(report.unmerged());
-      pending = Math.max(pending, Math.min(backlog.size(), SyncStatus.PENDING_MAX));
+      if (!report.unmerged().isEmpty()) {
+        pending = Math.max(pending, countWith(link, report.unmerged()));
+      }
       isCaughtUp &= report.isCaughtUp();
       problems.addAll(report.problems());
       warnings.addAll(report.warnings());
@@ -50,18 +68,22 @@ final class PeerDriver extends SyncDriver {
         for (Problem problem : context.links().pushProblems(peer)) {
           if (problem.cause().effect() == Problem.Effect.WARNING) {
             warnings.add(link.state.problems.of(problem));
-          } else if (!backlog.isEmpty() && problem.cause() != Problem.Cause.UNREACHABLE) {
+          } else if (account.unconfirmed() > 0 && problem.cause() != Problem.Cause.UNREACHABLE) {
             problems.add(link.state.problems.of(problem));
           }
         }
       }
     }
-    return new SyncStatus(
-        state(!peers.isEmpty(), problems, isCaughtUp && pending == 0),
-        pending,
-        List.copyOf(peers),
-        problems,
-        warnings);
+    return status(account, pending, List.copyOf(peers), isCaughtUp, problems, warnings);
+  }
+
+  /** Counts a link's backlog together with documents that its peer has only acknowledged. */
+  private int countWith(PeerLink link, Set<DocId> unmerged) {
+    try (Transaction transaction = context.database().begin(true)) {
+      Set<DocId> all = context.backlog(transaction, link.role.id()).find(SyncStatus.PENDING_MAX);
+      all.addAll(unmerged);
+      return all.size();
+    }
   }
 
   /**
@@ -90,7 +112,7 @@ final class PeerDriver extends SyncDriver {
     Long round = rounds.get(link);
     boolean isPulled =
         round != null && link.state.isCompleted(round) && link.state.report().problems().isEmpty();
-    if (!backlog(link, lastSeq, 1).isEmpty()) {
+    if (!isPushed(link, lastSeq)) {
       return false;
     }
     if (round == null) {
@@ -99,12 +121,11 @@ final class PeerDriver extends SyncDriver {
     return isPulled;
   }
 
-  private Set<DocId> backlog(PeerLink link, long lastSeq, int max) {
-    return link.role.isNamed()
-        ? context
+  private boolean isPushed(PeerLink link, long lastSeq) {
+    return !link.role.isNamed()
+        || context
             .database()
-            .read(transaction -> context.backlog(transaction, link.role.id()).find(lastSeq, max))
-        : Set.of();
+            .read(transaction -> context.backlog(transaction, link.role.id()).isDone(lastSeq));
   }
 
   @Override

@@ -1,9 +1,11 @@
 package io.defradb.replication.service.sync;
 
+import io.defradb.db.account.AccountEntry;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncStatus;
+import io.defradb.embedded.sync.UndeliveredWrites;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
@@ -14,6 +16,7 @@ import io.defradb.replication.service.DeviceServices;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -38,7 +41,16 @@ public final class RunningSync implements Sync {
     this.changes = changes;
     this.onClose = onClose;
     this.listeners = new StatusListeners(driver, changes);
-    this.subscription = services.links().events().subscribe(advanced -> changes.raise());
+    this.subscription =
+        services
+            .links()
+            .events()
+            .subscribe(
+                advanced -> {
+                  driver.logAdvanced();
+                  changes.raise();
+                });
+    driver.logAdvanced();
   }
 
   @Override
@@ -55,6 +67,41 @@ public final class RunningSync implements Sync {
   @Override
   public void awaitSynced(Duration timeout) throws InterruptedException {
     driver.awaitSynced(changes, timeout);
+  }
+
+  @Override
+  public List<UndeliveredWrites> undelivered() {
+    requireOpen();
+    return convert(driver.whileOpen(() -> services.links().accounting().read().entries()));
+  }
+
+  @Override
+  public List<UndeliveredWrites> acknowledge(List<UndeliveredWrites> seen) {
+    requireOpen();
+    Set<UndeliveredWrites> selected = Set.copyOf(seen);
+    List<AccountEntry> hidden =
+        driver.whileOpen(
+            () ->
+                services
+                    .links()
+                    .accounting()
+                    .acknowledgeIf(entry -> selected.contains(convert(entry))));
+    changes.raise();
+    return convert(hidden);
+  }
+
+  private static List<UndeliveredWrites> convert(List<AccountEntry> entries) {
+    return entries.stream().map(RunningSync::convert).toList();
+  }
+
+  private static UndeliveredWrites convert(AccountEntry entry) {
+    return new UndeliveredWrites(
+        entry.state() == AccountEntry.State.LOST,
+        entry.reason(),
+        entry.collection(),
+        entry.count(),
+        entry.samples(),
+        entry.remedy());
   }
 
   @Override

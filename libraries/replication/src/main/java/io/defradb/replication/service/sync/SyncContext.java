@@ -45,6 +45,6 @@ record SyncContext(
   }
 
   Backlog backlog(Transaction transaction, @Nullable PeerId peer) {
-    return new Backlog(transaction, peer, settings.pushed(), links().filters());
+    return links().accounting().backlog(transaction, peer, settings.pushed());
   }
 }

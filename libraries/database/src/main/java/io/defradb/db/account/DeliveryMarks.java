@@ -1,0 +1,94 @@
+package io.defradb.db.account;
+
+import io.defradb.db.DeliveryProgress.Undelivered;
+import io.defradb.db.LocalState;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Remembers how far this node's commits of one collection were delivered. The marks outlive the
+ * replicator that has delivered them, and its filter.
+ *
+ * @param delivered for each filter as JSON, the log position up to which the commits within it were
+ *     delivered
+ * @param settledSeq no commit up to this position is pending or withheld
+ * @param examination the stored form of the search for withheld commits; may be empty
+ */
+public record DeliveryMarks(Map<String, Long> delivered, long settledSeq, Bytes examination) {
+  /** The filter that selects every document. */
+  public static final String UNFILTERED = "{}";
+
+  private static final DeliveryMarks NONE = new DeliveryMarks(Map.of(), 0, Bytes.EMPTY);
+  private static final int FILTERS_MAX = 16;
+  private static final int VERSION = 1;
+
+  public DeliveryMarks {
+    delivered = Collections.unmodifiableMap(new TreeMap<>(delivered));
+  }
+
+  /** Reads the marks of a collection. */
+  public static DeliveryMarks read(LocalState local, String collectionId) {
+    byte[] stored = local.get(Space.ACCOUNT, key(collectionId));
+    if (stored == null) {
+      return NONE;
+    }
+    var in = new ByteSource(stored);
+    if (in.octet() != VERSION) {
+      throw ByteSource.corrupt(null);
+    }
+    Map<String, Long> delivered = new TreeMap<>();
+    for (int i = in.count(); i > 0; i--) {
+      delivered.put(in.text(), in.varint());
+    }
+    return new DeliveryMarks(delivered, in.varint(), in.prefixed());
+  }
+
+  /** Returns the commits that may be undelivered, for a node whose replication is not running. */
+  public static Undelivered undelivered(Transaction snapshot, CollectionVersion collection) {
+    DeliveryMarks marks = read(snapshot.local(), collection.collectionId());
+    boolean hasReplicator = !snapshot.local().list(Space.REPLICATOR, new byte[] {'r'}, 1).isEmpty();
+    return marks.equals(NONE) || !hasReplicator
+        ? Undelivered.NONE
+        : new Undelivered(marks.settledSeq, entry -> true);
+  }
+
+  /** Returns the position up to which all commits were delivered, whatever their values. */
+  public long completeSeq() {
+    return delivered.getOrDefault(UNFILTERED, 0L);
+  }
+
+  /** Adds a mark. The oldest of too many is dropped, so that its commits count as undelivered. */
+  public DeliveryMarks withDelivered(String filter, long seq) {
+    Map<String, Long> next = new TreeMap<>(delivered);
+    next.merge(filter, seq, Math::max);
+    long complete = next.getOrDefault(UNFILTERED, 0L);
+    next.entrySet().removeIf(it -> !it.getKey().equals(UNFILTERED) && it.getValue() <= complete);
+    if (next.size() > FILTERS_MAX) {
+      next.entrySet().stream()
+          .filter(mark -> !mark.getKey().equals(UNFILTERED))
+          .min(Map.Entry.comparingByValue())
+          .map(Map.Entry::getKey)
+          .ifPresent(next::remove);
+    }
+    return new DeliveryMarks(next, settledSeq, examination);
+  }
+
+  /** Stores the marks of a collection. */
+  public void write(LocalState local, String collectionId) {
+    var out = new ByteSink().octet(VERSION).varint(delivered.size());
+    delivered.forEach((filter, seq) -> out.text(filter).varint(seq));
+    local.put(
+        Space.ACCOUNT, key(collectionId), out.varint(settledSeq).prefixed(examination).toBytes());
+  }
+
+  private static byte[] key(String collectionId) {
+    return new ByteSink().octet('m').text(collectionId).toBytes();
+  }
+}

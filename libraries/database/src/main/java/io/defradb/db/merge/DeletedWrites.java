@@ -1,0 +1,34 @@
+package io.defradb.db.merge;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.OwnCommits;
+import io.defradb.db.account.Reason;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+
+/** Records this node's writes as lost when a deletion arrives whose author had not seen them. */
+final class DeletedWrites {
+  private DeletedWrites() {}
+
+  /** Examines a document that a merge has deleted. {@code heads} are its heads afterwards. */
+  static void record(
+      CommitReader commits,
+      AccountStore store,
+      CollectionVersion collection,
+      DocId docId,
+      List<Cid> heads) {
+    var own = new OwnCommits(commits);
+    Cid head = heads.size() > 1 ? own.ownHead(heads).orElse(null) : null;
+    if (head != null) {
+      boolean isNew = own.isCreationUnseen(head, heads);
+      List<DocId> document = List.of(docId);
+      // The response to a push may have recorded the loss already, with less knowledge.
+      store.resolve(
+          isNew ? Reason.DELETED_DOCUMENT : Reason.DELETED_ID, collection.name(), document);
+      store.add(isNew ? Reason.DELETED_ID : Reason.DELETED_DOCUMENT, collection.name(), document);
+    }
+  }
+}

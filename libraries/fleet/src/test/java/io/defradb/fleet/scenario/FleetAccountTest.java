@@ -1,0 +1,304 @@
+package io.defradb.fleet.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.Account;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.ddl.CollectionEditor;
+import io.defradb.document.DocId;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Every write that a device has accepted is delivered, or is in its account. */
+class FleetAccountTest {
+  private static final String YAML =
+      """
+      name: plants
+      hubs: [{name: hub-a}]
+      schema: |
+        type Reading { site: String value: Int }
+        type Task { site: String text: String }
+        type Price { text: String }
+        type Badge { no: String @key holder: String generation: Int }
+      flows:
+        - {collection: Reading, direction: up, filter: "site = ${label.site}"}
+        - {collection: Task, direction: both, filter: "site = ${label.site}"}
+        - {collection: Price, direction: down}
+        - {collection: Badge, direction: up}
+      """;
+  private static final String READING_FLOW = "direction: up, filter: \"site = ${label.site}\"";
+
+  private final SimulatedFleet fleet = new SimulatedFleet(1, YAML, true);
+  private final SimulatedMember hub = fleet.hub;
+  private final SimulatedMember north = fleet.join("north", "", Map.of("site", "north"));
+
+  FleetAccountTest() {
+    settle();
+  }
+
+  private void settle() {
+    fleet.run(Duration.ofSeconds(40));
+  }
+
+  private static DocId create(SimulatedMember node, String type, String json) {
+    return node.replica().create(type, json.replace('\'', '"'), EncryptionChoice.NONE);
+  }
+
+  private static void update(SimulatedMember node, String type, DocId docId, String json) {
+    node.replica().update(type, docId, json.replace('\'', '"'));
+  }
+
+  private static int count(SimulatedMember node, String type) {
+    return node.replica().state().get(type).size();
+  }
+
+  private void offline(Runnable writes) {
+    fleet.network.part("hub-a", "north");
+    fleet.network.cut("hub-a", "north");
+    writes.run();
+    fleet.network.join("hub-a", "north");
+  }
+
+  private Account account() {
+    return north.replication().account();
+  }
+
+  private List<String> entries() {
+    return account().entries().stream()
+        .map(entry -> entry.reason() + " " + entry.collection() + " " + entry.count())
+        .toList();
+  }
+
+  private void awaitEntries(String... expected) {
+    fleet.runUntil(() -> account().pending() == 0 && entries().equals(List.of(expected)));
+    settle();
+    assertThat(entries()).containsExactly(expected);
+    assertThat(account().pending()).isZero();
+  }
+
+  @Test
+  void givenReadingsOutsideTheFilter_whenItIsWidenedAfterARestart_thenTheyWereWithheldAndArrive() {
+    DocId stray = create(north, "Reading", "{'site':'North','value':1}");
+    update(north, "Reading", stray, "{'value':2}");
+    create(north, "Reading", "{'site':'north','value':3}");
+    awaitEntries("outside_filter Reading 1");
+    assertThat(account().entries().get(0).samples()).containsExactly(stray.text());
+
+    north.kill();
+    north.start();
+    awaitEntries("outside_filter Reading 1");
+
+    SimulatedFleet.apply(hub, YAML.replace(READING_FLOW, "direction: up"));
+    awaitEntries();
+    assertThat(count(hub, "Reading")).isEqualTo(2);
+  }
+
+  @Test
+  void givenMoreWithheldDocumentsThanAreNamed_whenSomeAreCorrected_thenTheCountStaysExact() {
+    List<DocId> strays =
+        IntStream.range(0, 300)
+            .mapToObj(i -> create(north, "Reading", "{'site':'x','value':" + i + "}"))
+            .toList();
+    strays.forEach(docId -> update(north, "Reading", docId, "{'site':'y'}"));
+    awaitEntries("outside_filter Reading 300");
+
+    strays.subList(290, 300).forEach(docId -> update(north, "Reading", docId, "{'site':'north'}"));
+    awaitEntries("outside_filter Reading 290");
+
+    strays.subList(0, 290).forEach(docId -> north.replica().delete("Reading", docId));
+    assertThat(entries()).isEmpty();
+  }
+
+  @Test
+  void givenAnEditOfATaskThatWasMovedOut_whenTheHubMovesItBack_thenItWasWithheldAndArrives() {
+    DocId task = create(hub, "Task", "{'site':'north'}");
+    settle();
+    update(hub, "Task", task, "{'site':'south'}");
+    awaitEntries();
+
+    update(north, "Task", task, "{'text':'done'}");
+    awaitEntries("left_filter Task 1");
+
+    update(hub, "Task", task, "{'site':'north'}");
+    awaitEntries();
+    assertThat(hub.replica().state().get("Task").toString()).contains("done");
+  }
+
+  @Test
+  void givenAnAcknowledgedEditWithoutAFlowUp_whenTheDocumentChangesAgain_thenItIsShownAgain() {
+    DocId price = create(hub, "Price", "{'text':'1'}");
+    awaitEntries();
+    update(north, "Price", price, "{'text':'2'}");
+    create(north, "Diary", "{'text':'a local type has no destination'}");
+    awaitEntries("no_flow Price 1");
+
+    assertThat(north.replication().acknowledge("no_flow", null)).hasSize(1);
+    north.stop();
+    north.start();
+    awaitEntries();
+
+    north.replica().delete("Price", price);
+    awaitEntries("no_flow Price 1");
+  }
+
+  @Test
+  void givenAWithheldDeletion_whenAFilteredFlowUpIsAdded_thenTheHubDeletesTheDocument() {
+    DocId price = create(hub, "Price", "{'text':'1'}");
+    settle();
+    north.replica().delete("Price", price);
+    awaitEntries("no_flow Price 1");
+
+    SimulatedFleet.apply(hub, YAML.replace("direction: down", "direction: both, filter: text = 1"));
+
+    awaitEntries();
+    assertThat(hub.replica().state().get("Price")).isEqualTo(north.replica().state().get("Price"));
+  }
+
+  @Test
+  void givenDeliveredAndUnsentReadings_whenTheirFlowIsRemoved_thenOnlyTheUnsentAreWithheld() {
+    create(north, "Reading", "{'site':'north','value':1}");
+    fleet.await("the first has arrived", () -> account().pending() == 0);
+    offline(
+        () -> {
+          create(north, "Reading", "{'site':'north','value':2}");
+          assertThat(account().pending()).isOne();
+          SimulatedFleet.apply(
+              hub, YAML.replace(READING_FLOW, "direction: down, filter: site = x"));
+        });
+
+    awaitEntries("no_flow Reading 1");
+    assertThat(count(hub, "Reading")).isOne();
+  }
+
+  @Test
+  void givenADeviceWithoutTheLabelOfItsFlow_whenItWrites_thenTheWriteIsWithheld() {
+    SimulatedFleet.apply(hub, YAML.replaceFirst("label.site", "label.plant"));
+    settle();
+
+    create(north, "Reading", "{'site':'north','value':1}");
+
+    assertThat(account().count(AccountEntry.State.WITHHELD)).isOne();
+  }
+
+  @Test
+  void givenWritesThatTheHubRejects_thenAllAreWithheldAndNoneIsPending() {
+    List<DocId> tasks =
+        IntStream.range(0, 15)
+            .mapToObj(i -> create(hub, "Task", "{'site':'south','text':'" + i + "'}"))
+            .toList();
+    for (int i = 0; i < tasks.size(); i++) { // equal values make the same document
+      create(north, "Task", "{'site':'south','text':'" + i + "'}");
+      update(north, "Task", tasks.get(i), "{'site':'north'}");
+    }
+
+    awaitEntries("rejected Task 15");
+    assertThat(north.replication().acknowledge(null, null)).hasSize(1);
+    awaitEntries();
+  }
+
+  @Test
+  void givenAnErasedKey_whenAnOfflineDeviceCreatesIt_thenTheWriteIsLost() {
+    DocId badge = create(hub, "Badge", "{'no':'7','holder':'former'}");
+    offline(
+        () -> {
+          hub.erasures().order("Badge", List.of(badge.text()), Principal.NODE, false);
+          create(north, "Badge", "{'no':'7','holder':'new'}");
+        });
+
+    awaitEntries("erased Badge 1");
+    assertThat(count(north, "Badge")).isZero();
+    assertThat(hub.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenADeliveredDocument_whenItIsErased_thenNothingIsLost() {
+    DocId badge = create(north, "Badge", "{'no':'7','holder':'a'}");
+    fleet.await("it has arrived", () -> account().pending() == 0);
+
+    hub.erasures().order("Badge", List.of(badge.text()), Principal.NODE, false);
+
+    awaitEntries();
+    assertThat(count(north, "Badge")).isZero();
+  }
+
+  @Test
+  void givenADeletionThatDoesNotFlowDown_whenTheDeviceWritesOn_thenItsWriteIsLost() {
+    DocId reading = create(north, "Reading", "{'site':'north','value':1}");
+    settle();
+    hub.replica().delete("Reading", reading);
+    hub.replica().delete("Badge", create(hub, "Badge", "{'no':'7','holder':'former'}"));
+    awaitEntries();
+
+    update(north, "Reading", reading, "{'value':2}");
+    create(north, "Badge", "{'no':'7','holder':'new'}");
+
+    awaitEntries("deleted_id Badge 1", "deleted_document Reading 1");
+  }
+
+  @Test
+  void givenOfflineEdits_whenOneMeetsADeletionAndOneLosesAMerge_thenOnlyTheFirstIsLost() {
+    DocId deleted = create(hub, "Task", "{'site':'north','text':'a'}");
+    DocId merged = create(hub, "Task", "{'site':'north','text':'b'}");
+    DocId seen = create(north, "Task", "{'site':'north','text':'c'}");
+    settle();
+    offline(
+        () -> {
+          List.of(deleted, merged).forEach(task -> update(north, "Task", task, "{'text':'d'}"));
+          update(hub, "Task", merged, "{'text':'z'}");
+          List.of(deleted, seen).forEach(task -> hub.replica().delete("Task", task));
+        });
+
+    awaitEntries("deleted_document Task 1");
+    assertThat(account().entries().get(0).samples()).containsExactly(deleted.text());
+  }
+
+  @Test
+  void givenDeliveredPendingAndWithheldReadings_whenTruncated_thenTheLastTwoAreLost() {
+    create(north, "Reading", "{'site':'north','value':1}");
+    create(north, "Reading", "{'site':'x','value':2}");
+    settle();
+    offline(
+        () -> {
+          create(north, "Reading", "{'site':'north','value':3}");
+          north.retention().truncate("Reading", Principal.NODE, true);
+        });
+
+    awaitEntries("dropped_unconfirmed Reading 2");
+  }
+
+  @Test
+  void givenAPendingBadge_whenItsCollectionIsDropped_thenItIsLost() {
+    create(north, "Badge", "{'no':'1'}");
+    settle();
+    offline(
+        () -> {
+          create(north, "Badge", "{'no':'2'}");
+          ConflictRetry.OWN.commit(
+              north.replica().database(),
+              it -> new CollectionEditor().remove(it, Principal.NODE, List.of("Badge"), true));
+        });
+
+    assertThat(entries()).containsExactly("collection_dropped Badge 1");
+  }
+
+  @Test
+  void givenAFieldThatTheHubLacks_whenTheDeviceWritesIt_thenBothSidesShowItAsWithheld() {
+    ConflictRetry.OWN.commit(
+        north.replica().database(),
+        it -> new CollectionEditor().add(it, "extend type Task { extra: String }"));
+    create(north, "Task", "{'site':'north','extra':'x'}");
+
+    awaitEntries("not_applied Task 1");
+    assertThat(hub.replication().account().entries())
+        .extracting(AccountEntry::reason)
+        .containsExactly("received_not_applied");
+  }
+}

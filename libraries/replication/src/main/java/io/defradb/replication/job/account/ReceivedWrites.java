@@ -1,0 +1,60 @@
+package io.defradb.replication.job.account;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.account.Reason;
+import io.defradb.db.merge.PendingCommit;
+import io.defradb.db.merge.PendingCommitStore;
+import io.defradb.document.DocId;
+import io.defradb.replication.gate.problem.CommitProblems;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the changes of other nodes that this node has stored, and cannot show. */
+final class ReceivedWrites {
+  /** Counting stops at this number of fields, and of commits that wait for keys. */
+  private static final int COUNTED_MAX = 1_000;
+
+  private ReceivedWrites() {}
+
+  static List<DerivedEntry> unapplied(Transaction transaction) {
+    List<PendingCommit> waiting = PendingCommitStore.ofKeys(transaction.local(), null, COUNTED_MAX);
+    List<DerivedEntry> entries = new ArrayList<>();
+    for (CollectionVersion collection : transaction.catalog().active()) {
+      if (collection.isView()) {
+        continue;
+      }
+      Set<DocId> docIds = new TreeSet<>();
+      var problems = new CommitProblems(transaction, collection);
+      int[] fields = {0};
+      problems
+          .merger()
+          .scanUnappliedFields(
+              collection,
+              field -> {
+                if (problems.isProblem(field)) {
+                  docIds.add(field.docId());
+                }
+                return ++fields[0] < COUNTED_MAX;
+              });
+      for (PendingCommit commit : waiting) {
+        if (commit.docId() != null && commit.collectionId().equals(collection.collectionId())) {
+          docIds.add(commit.docId());
+        }
+      }
+      if (!docIds.isEmpty()) {
+        entries.add(
+            new DerivedEntry(
+                Reason.RECEIVED_NOT_APPLIED,
+                collection.name(),
+                docIds.size(),
+                List.copyOf(docIds),
+                0));
+      }
+    }
+    return entries;
+  }
+}

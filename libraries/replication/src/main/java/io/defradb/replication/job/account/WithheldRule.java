@@ -1,0 +1,130 @@
+package io.defradb.replication.job.account;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.CommitReader;
+import io.defradb.db.StoredDocument;
+import io.defradb.db.Transaction;
+import io.defradb.db.account.DeliveryMarks;
+import io.defradb.db.account.OwnCommits;
+import io.defradb.db.account.Reason;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.scope.Scope;
+import io.defradb.replication.gate.scope.Scopes;
+import io.defradb.replication.job.replicator.Backlog;
+import io.defradb.replication.job.replicator.PushProgress;
+import io.defradb.schema.CollectionVersion;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a commit that this node has made is withheld, in one collection and snapshot. A
+ * commit is withheld if the current filter does not send it, and no earlier filter has delivered
+ * it. Not thread-safe.
+ */
+final class WithheldRule {
+  final Transaction transaction;
+  final CollectionVersion collection;
+  final DeliveryMarks marks;
+
+  /** The current filter; {@code null} if the collection is not sent. */
+  final @Nullable String filter;
+
+  private final Scopes scopes;
+  private final Scope scope;
+  private final Map<String, Long> earlier = new TreeMap<>();
+
+  /** The backlog of a sync, whose last push of a document includes changes outside the filter. */
+  private final @Nullable Backlog syncBacklog;
+
+  WithheldRule(Outbound outbound, CollectionVersion collection, Scopes scopes) {
+    Destinations destinations = outbound.destinations;
+    this.transaction = outbound.transaction;
+    this.collection = collection;
+    this.scopes = scopes;
+    this.filter = destinations.pushed().get(collection.name());
+    this.marks = DeliveryMarks.read(transaction.local(), collection.collectionId());
+    // The backlog has the whole collection while a filter does not fit it.
+    this.scope =
+        filter == null
+            ? Scope.EMPTY
+            : Optional.of(scopes.matching(transaction, collection, filter))
+                .filter(fitting -> !fitting.equals(Scope.EMPTY))
+                .orElse(Scope.WHOLE);
+    this.syncBacklog =
+        destinations.kind() == Destinations.Kind.SYNC && filter != null
+            ? outbound.backlogs.get(0)
+            : null;
+    earlier.putAll(marks.delivered());
+    earlier.remove(DeliveryMarks.UNFILTERED);
+    for (PeerId peer : destinations.peers().stream().flatMap(Optional::stream).toList()) {
+      new PushProgress(transaction, peer)
+          .delivered(collection.collectionId())
+          .ifPresent(mark -> earlier.merge(mark.filter(), mark.seq(), Math::max));
+    }
+    if (filter != null) {
+      earlier.remove(filter);
+    }
+  }
+
+  /** Returns whether the rule can withhold anything. */
+  boolean isRestrictive() {
+    return !scope.isWhole();
+  }
+
+  /** Returns a string that differs if the rule can decide otherwise on an unchanged document. */
+  String signature() {
+    return collection.versionId() + " " + filter + " " + earlier;
+  }
+
+  /** Returns why the commit at a log position is withheld; empty if it is not. */
+  Optional<Reason> reason(DocId docId, long seq) {
+    long sharedSeq = scope.lastSharedSeq(docId);
+    if (seq <= sharedSeq || isDelivered(docId, seq)) {
+      return Optional.empty();
+    }
+    StoredDocument document =
+        transaction.documents(Principal.NODE).get(collection, docId, true).orElse(null);
+    if (document == null || (document.isDeleted() && isUnknownToPeers(docId, sharedSeq))) {
+      return Optional.empty();
+    }
+    if (syncBacklog != null && syncBacklog.isSentOutsideFilter(collection, document, seq)) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        filter == null
+            ? Reason.NO_FLOW
+            : sharedSeq > 0 ? Reason.LEFT_FILTER : Reason.OUTSIDE_FILTER);
+  }
+
+  /** Returns whether a commit outside the filter may still go with its document's last push. */
+  boolean isUndecided(LogEntry entry, DocId docId) {
+    return syncBacklog != null && syncBacklog.isQueued(collection, docId, entry.seq());
+  }
+
+  private boolean isDelivered(DocId docId, long seq) {
+    return seq <= marks.completeSeq()
+        || earlier.entrySet().stream()
+            .anyMatch(
+                mark ->
+                    seq <= mark.getValue()
+                        && seq
+                            <= scopes
+                                .matching(transaction, collection, mark.getKey())
+                                .lastSharedSeq(docId));
+  }
+
+  /** Returns whether this node has created a document, and has sent nothing of it. */
+  private boolean isUnknownToPeers(DocId docId, long sharedSeq) {
+    CommitReader commits = transaction.commits();
+    return sharedSeq == 0
+        && commits
+            .tip(collection, docId)
+            .flatMap(tip -> new OwnCommits(commits).creation(tip.heads()))
+            .filter(creation -> OwnCommits.isOwn(creation) && !isDelivered(docId, creation.seq()))
+            .isPresent();
+  }
+}

@@ -1,0 +1,172 @@
+package io.defradb.replication.job.account;
+
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.account.OwnCommits;
+import io.defradb.db.account.Reason;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Bytes;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Counts the withheld documents of one collection while the log is read. It names the first
+ * documents of each reason, and tests them again later. The others are only counted, so they leave
+ * the tally when the log is read again. Not thread-safe.
+ */
+final class WithheldTally {
+  /** The signature of the rule by which the entries were judged. */
+  final String signature;
+
+  /** The last entry that was examined. */
+  long examinedSeq;
+
+  /** Whether a document that is only counted may no longer be withheld. */
+  boolean isStale;
+
+  private final Map<Reason, Group> groups = new EnumMap<>(Reason.class);
+
+  /** The documents of one reason. */
+  private static final class Group {
+    /** The position of each document's newest withheld commit. */
+    final Map<DocId, Long> named = new LinkedHashMap<>();
+
+    long unnamed;
+    long firstSeq = Long.MAX_VALUE;
+    long lastSeq;
+  }
+
+  WithheldTally(String signature, long examinedSeq) {
+    this.signature = signature;
+    this.examinedSeq = examinedSeq;
+  }
+
+  /** Examines the next entry of the collection. Returns false if it cannot be judged yet. */
+  boolean examine(LogEntry entry, DocId docId, WithheldRule rule) {
+    Reason reason = OwnCommits.isOwn(entry) ? rule.reason(docId, entry.seq()).orElse(null) : null;
+    if (reason == null || !new OwnCommits(rule.transaction.commits()).isFirstEntry(entry)) {
+      isStale |= entry.op() != LogEntry.Op.CREATE && hasUnnamed();
+      return true;
+    }
+    if (rule.isUndecided(entry, docId)) {
+      return false;
+    }
+    boolean isNamed = false;
+    for (Group group : groups.values()) {
+      isNamed |= group.named.remove(docId) != null;
+    }
+    if (isNamed || !hasUnnamed() || !isCounted(entry, docId, rule)) {
+      add(reason, docId, entry.seq());
+    } else {
+      note(reason, entry.seq());
+    }
+    return true;
+  }
+
+  /** Returns whether a document was withheld before an entry already. */
+  private static boolean isCounted(LogEntry entry, DocId docId, WithheldRule rule) {
+    return entry.heads().stream()
+        .flatMap(parent -> rule.transaction.commits().entry(parent).stream())
+        .anyMatch(it -> OwnCommits.isOwn(it) && rule.reason(docId, it.seq()).isPresent());
+  }
+
+  private void add(Reason reason, DocId docId, long seq) {
+    Group group = note(reason, seq);
+    if (group.named.size() < AccountStore.NAMED_MAX) {
+      group.named.put(docId, seq);
+    } else {
+      group.unnamed++;
+    }
+  }
+
+  private Group note(Reason reason, long seq) {
+    Group group = groups.computeIfAbsent(reason, any -> new Group());
+    group.firstSeq = Math.min(group.firstSeq, seq);
+    group.lastSeq = Math.max(group.lastSeq, seq);
+    return group;
+  }
+
+  /** Removes the named documents that are no longer withheld. */
+  void recheck(WithheldRule rule) {
+    for (Group group : groups.values()) {
+      group.named.entrySet().removeIf(it -> rule.reason(it.getKey(), it.getValue()).isEmpty());
+    }
+    groups.values().removeIf(group -> group.named.isEmpty() && group.unnamed == 0);
+  }
+
+  boolean hasUnnamed() {
+    return groups.values().stream().anyMatch(group -> group.unnamed > 0);
+  }
+
+  /** Returns whether documents are counted although none of them is known to be withheld. */
+  boolean isUnfounded() {
+    return isStale && groups.values().stream().anyMatch(group -> group.named.isEmpty());
+  }
+
+  /** Returns the position up to which no commit is withheld for one of the selected reasons. */
+  long clearSeq(Predicate<Reason> isSelected) {
+    return groups.entrySet().stream()
+        .filter(group -> isSelected.test(group.getKey()))
+        .mapToLong(group -> group.getValue().firstSeq - 1)
+        .reduce(examinedSeq, Math::min);
+  }
+
+  List<DerivedEntry> entries(String collection) {
+    List<DerivedEntry> entries = new ArrayList<>();
+    groups.forEach(
+        (reason, group) ->
+            entries.add(
+                new DerivedEntry(
+                    reason,
+                    collection,
+                    group.named.size() + group.unnamed,
+                    List.copyOf(group.named.keySet()),
+                    group.lastSeq)));
+    return entries;
+  }
+
+  Bytes encode() {
+    var out = new ByteSink().text(signature).varint(examinedSeq).bool(isStale);
+    out.varint(groups.size());
+    groups.forEach(
+        (reason, group) -> {
+          out.text(reason.label()).varint(group.unnamed);
+          out.varint(group.firstSeq).varint(group.lastSeq).varint(group.named.size());
+          group.named.forEach((docId, seq) -> out.text(docId.text()).varint(seq));
+        });
+    return Bytes.wrap(out.toBytes());
+  }
+
+  /** Decodes a tally; empty if none is stored, or if another release has stored it. */
+  static Optional<WithheldTally> decode(Bytes stored) {
+    if (stored.isEmpty()) {
+      return Optional.empty();
+    }
+    var in = new ByteSource(stored.unsafeArray());
+    var tally = new WithheldTally(in.text(), in.varint());
+    tally.isStale = in.bool();
+    for (int i = in.count(); i > 0; i--) {
+      Reason reason = Reason.ofLabel(in.text()).orElse(null);
+      if (reason == null) {
+        return Optional.empty();
+      }
+      var group = new Group();
+      group.unnamed = in.varint();
+      group.firstSeq = in.varint();
+      group.lastSeq = in.varint();
+      for (int j = in.count(); j > 0; j--) {
+        group.named.put(new DocId(in.text()), in.varint());
+      }
+      tally.groups.put(reason, group);
+    }
+    return Optional.of(tally);
+  }
+}

@@ -1,0 +1,114 @@
+package io.defradb.replication.job.account;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.document.DocId;
+import io.defradb.replication.LoggedCollection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the log to count the commits that filters and flows withhold. It reads each entry once,
+ * and begins again when a filter changes. Not thread-safe.
+ */
+final class WithheldWrites {
+  /** A stale tally is counted again after one round for this many entries that it must read. */
+  private static final int ENTRIES_PER_ROUND = 50_000;
+
+  /** The tallies by collection ID. */
+  private final Map<String, WithheldTally> tallies = new HashMap<>();
+
+  private long roundsSinceRecount;
+
+  /** Examines the new entries of the log, and returns the withheld writes. */
+  List<DerivedEntry> update(Transaction transaction, List<WithheldRule> rules) {
+    Map<String, WithheldRule> open = new HashMap<>();
+    rules.stream()
+        .filter(WithheldRule::isRestrictive)
+        .forEach(rule -> open.put(rule.collection.collectionId(), rule));
+    tallies.keySet().retainAll(open.keySet());
+    examine(transaction, open);
+    if (tallies.values().stream().anyMatch(WithheldTally::isUnfounded)) {
+      open.forEach((id, rule) -> tallies.compute(id, (same, old) -> recounted(old, rule)));
+      examine(transaction, open);
+    }
+    List<DerivedEntry> entries = new ArrayList<>();
+    open.values().forEach(rule -> entries.addAll(tally(rule).entries(rule.collection.name())));
+    return entries;
+  }
+
+  private static WithheldTally recounted(@Nullable WithheldTally old, WithheldRule rule) {
+    return old != null && !old.isStale ? old : begin(rule);
+  }
+
+  /** Lets the next update count the stale tallies again, as often as their size allows. */
+  void nextRound(List<WithheldRule> rules) {
+    roundsSinceRecount++;
+    for (WithheldRule rule : rules) {
+      WithheldTally tally = tallies.get(rule.collection.collectionId());
+      if (tally != null
+          && tally.isStale
+          && tally.examinedSeq - rule.marks.completeSeq()
+              < roundsSinceRecount * ENTRIES_PER_ROUND) {
+        tallies.put(rule.collection.collectionId(), begin(rule));
+        roundsSinceRecount = 0;
+      }
+    }
+  }
+
+  /** Returns the tally of the last update; empty if the collection is sent completely. */
+  Optional<WithheldTally> find(String collectionId) {
+    return Optional.ofNullable(tallies.get(collectionId));
+  }
+
+  private static WithheldTally begin(WithheldRule rule) {
+    return new WithheldTally(rule.signature(), rule.marks.completeSeq());
+  }
+
+  private WithheldTally tally(WithheldRule rule) {
+    return tallies.compute(
+        rule.collection.collectionId(),
+        (id, known) ->
+            Optional.ofNullable(known)
+                .or(() -> WithheldTally.decode(rule.marks.examination()))
+                .filter(tally -> tally.signature.equals(rule.signature()))
+                .filter(tally -> tally.examinedSeq <= rule.transaction.log().newestSeq())
+                .orElseGet(() -> begin(rule)));
+  }
+
+  private void examine(Transaction transaction, Map<String, WithheldRule> rules) {
+    record Examination(WithheldRule rule, WithheldTally tally) {}
+    Map<String, Examination> open = new HashMap<>();
+    rules.forEach((id, rule) -> open.put(id, new Examination(rule, tally(rule))));
+    long newest = transaction.log().newestSeq();
+    long from = open.values().stream().mapToLong(it -> it.tally.examinedSeq).min().orElse(newest);
+    try (LogReader.Entries entries = transaction.log().after(from)) {
+      for (LogEntry entry = entries.next();
+          entry != null && !open.isEmpty();
+          entry = entries.next()) {
+        DocId docId = entry.docId();
+        if (entry.kind() == LogEntry.Kind.GAP) { // documents were removed
+          open.values().forEach(it -> it.tally.isStale |= it.tally.hasUnnamed());
+        } else if (docId != null) {
+          String id = LoggedCollection.id(transaction, entry);
+          Examination next = open.get(id);
+          if (next != null && entry.seq() > next.tally.examinedSeq) {
+            boolean isJudged = next.tally.examine(entry, docId, next.rule);
+            next.tally.examinedSeq = isJudged ? entry.seq() : entry.seq() - 1;
+            if (!isJudged) {
+              open.remove(id);
+            }
+          }
+        }
+      }
+    }
+    open.values().forEach(it -> it.tally.examinedSeq = newest);
+    rules.values().forEach(rule -> tally(rule).recheck(rule));
+  }
+}

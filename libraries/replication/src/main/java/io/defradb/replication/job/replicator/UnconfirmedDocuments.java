@@ -1,0 +1,172 @@
+package io.defradb.replication.job.replicator;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.Transaction;
+import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.account.Reason;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Problem;
+import io.defradb.replication.gate.problem.ProblemCodec;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the documents that a replicator's position has passed although its peer does not show them,
+ * and tells the failed pushes from those that need an operator. Not thread-safe.
+ */
+final class UnconfirmedDocuments {
+  /** Each list is read up to this length. */
+  private static final int READ_MAX = 10_000;
+
+  private final Transaction transaction;
+  private final @Nullable PeerId peer;
+  private final ReplicatorState state;
+  private @Nullable List<Document> documents;
+  private boolean isTruncated;
+
+  /**
+   * A document with its newest log entry.
+   *
+   * @param reason {@code null} if its push has failed, and is repeated
+   */
+  private record Document(
+      DocId docId, CollectionVersion collection, CommitReader.Tip tip, @Nullable Reason reason) {}
+
+  UnconfirmedDocuments(Transaction transaction, @Nullable PeerId peer, ReplicatorState state) {
+    this.transaction = transaction;
+    this.peer = peer;
+    this.state = state;
+  }
+
+  /** Returns whether the peer has not stored the newest commits of a document. */
+  boolean isMissing(DocId docId) {
+    return peer != null
+        && (PeerEntries.PENDING.contains(transaction.local(), peer, docId.text())
+            || PeerEntries.REJECTED.contains(transaction.local(), peer, docId.text()));
+  }
+
+  Stream<DocId> failed() {
+    return documents().stream().filter(it -> it.reason == null).map(Document::docId);
+  }
+
+  Set<DocId> unacceptedDocuments() {
+    return documents().stream()
+        .filter(it -> it.reason != null)
+        .map(Document::docId)
+        .collect(Collectors.toSet());
+  }
+
+  List<DerivedEntry> unaccepted() {
+    List<DerivedEntry> entries = new ArrayList<>();
+    for (Reason reason : List.of(Reason.REJECTED, Reason.NOT_APPLIED)) {
+      documents().stream()
+          .filter(it -> it.reason == reason)
+          .collect(Collectors.groupingBy(it -> it.collection.name()))
+          .forEach(
+              (name, found) ->
+                  entries.add(
+                      new DerivedEntry(
+                          reason,
+                          name,
+                          found.size(),
+                          found.stream().map(Document::docId).toList(),
+                          found.stream().mapToLong(it -> it.tip.seq()).max().orElse(0))));
+    }
+    return entries;
+  }
+
+  /**
+   * Returns a position up to which the peer has stored the commits within a collection's filter. It
+   * is 0 while the rights of a fleet select other documents than that filter.
+   */
+  long confirmedSeq(String collectionId) {
+    if (peer == null || state.backfill().containsKey(collectionId)) {
+      return 0;
+    }
+    String filter = state.filter(collectionId);
+    Map<String, String> scopes = PeerEntries.SCOPES.all(transaction.local(), peer, Bytes::toUtf8);
+    List<Document> all = documents();
+    if (isTruncated || !scopes.getOrDefault(collectionId, filter).equals(filter)) {
+      return 0;
+    }
+    return all.stream()
+        .filter(it -> it.collection.collectionId().equals(collectionId) && isMissing(it.docId))
+        .flatMap(it -> it.tip.heads().stream())
+        .flatMap(head -> transaction.commits().entry(head).stream())
+        .mapToLong(entry -> entry.seq() - 1)
+        .reduce(state.position(collectionId), Math::min);
+  }
+
+  private List<Document> documents() {
+    if (documents == null) {
+      documents = peer == null ? List.of() : read(peer);
+    }
+    return documents;
+  }
+
+  private List<Document> read(PeerId target) {
+    Map<String, Document> found = new TreeMap<>();
+    List<String> failed = names(PeerEntries.PENDING, target);
+    Set<String> unadmitted = failed.isEmpty() ? Set.of() : unadmitted(target);
+    for (String name : failed) {
+      add(found, name, null);
+      Document document = found.get(name);
+      if (document != null
+          && (unadmitted.contains(name) || unadmitted.contains(document.collection.name()))) {
+        add(found, name, Reason.REJECTED);
+      }
+    }
+    names(PeerEntries.UNAPPLIED, target).forEach(name -> add(found, name, Reason.NOT_APPLIED));
+    names(PeerEntries.REJECTED, target).forEach(name -> add(found, name, Reason.REJECTED));
+    return List.copyOf(found.values());
+  }
+
+  private List<String> names(PeerEntries list, PeerId target) {
+    List<String> names = list.names(transaction.local(), target, "", READ_MAX);
+    isTruncated |= names.size() == READ_MAX && list != PeerEntries.UNAPPLIED;
+    return names;
+  }
+
+  /**
+   * Returns the documents that the peer does not admit, which are retried like failed pushes. It
+   * also has the names of the collections with more such documents than the problems list.
+   */
+  private Set<String> unadmitted(PeerId target) {
+    Set<String> names = new HashSet<>();
+    Map<String, Integer> counts = new TreeMap<>();
+    for (List<Problem> problems :
+        PeerEntries.PROBLEMS.all(transaction.local(), target, ProblemCodec::decode).values()) {
+      for (Problem problem : problems) {
+        if (problem.cause() == Problem.Cause.NOT_AUTHORIZED) {
+          names.add(problem.docId());
+          if (counts.merge(problem.collection(), 1, Integer::sum)
+              >= ReplicatorProblems.SIMILAR_MAX) {
+            names.add(problem.collection());
+          }
+        }
+      }
+    }
+    return names;
+  }
+
+  private void add(Map<String, Document> found, String name, @Nullable Reason reason) {
+    var docId = new DocId(name);
+    CommitReader commits = transaction.commits();
+    commits
+        .collectionOf(docId)
+        .filter(id -> state.covers(id, docId))
+        .flatMap(transaction.catalog()::activeById)
+        .flatMap(it -> commits.tip(it, docId).map(tip -> new Document(docId, it, tip, reason)))
+        .ifPresent(document -> found.put(name, document));
+  }
+}
