@@ -63,6 +63,22 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} owes {{ $labels.peer }} {{ $value }} documents"
+      - alert: WritesWithheld
+        expr: defradb_account_undelivered{state="withheld"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} withholds changes of {{ $value }} documents of {{ $labels.collection }} ({{ $labels.reason }}): see defradb client p2p account"
+      - alert: WritesLost
+        expr: defradb_account_undelivered{state="lost"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has lost changes of {{ $value }} documents of {{ $labels.collection }} ({{ $labels.reason }}): see defradb client p2p account"
+      - alert: UniqueIndexViolated
+        expr: defradb_account_warnings{cause="unique_index"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} documents of {{ $labels.collection }} on {{ $labels.instance }} violate a unique index: see defradb client p2p account"
       - alert: ReplicatorDisconnected
         expr: defradb_replicator_connected == 0
         for: 10m
@@ -130,13 +146,24 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.member }} has an old description, or changes that wait for a hub"
+          summary: "{{ $labels.member }} has an old description, overdue changes in either direction, or an overdue report"
       - alert: FleetMemberFails
         expr: max by (member) (defradb_fleet_member_state{state="failing"})
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} reports a problem: see defradb fleet status"
+      - alert: FleetWritesWithheld
+        expr: max by (member, collection, reason) (defradb_fleet_member_undelivered{state="withheld"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.member }} withholds changes of {{ $value }} documents of {{ $labels.collection }} ({{ $labels.reason }}): see defradb fleet status"
+      - alert: FleetWritesLost
+        expr: max by (member, collection, reason) (defradb_fleet_member_undelivered{state="lost"}) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.member }} has lost changes of {{ $value }} documents of {{ $labels.collection }} ({{ $labels.reason }}): see defradb fleet status"
       - alert: FleetMemberCloned
         expr: max by (member) (defradb_fleet_member_state{state="cloned"})
         labels: {severity: critical}

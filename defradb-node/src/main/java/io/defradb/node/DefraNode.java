@@ -256,9 +256,12 @@ public final class DefraNode implements AutoCloseable {
   private @Nullable NetworkServices openNetwork() {
     PrivateKey key = keys.peer();
     try {
-      return key == null
-          ? null
-          : NetworkServices.open(config, keys, key, databaseServices, events, random);
+      if (key == null) {
+        return null;
+      }
+      var services = NetworkServices.open(config, keys, key, databaseServices, events, random);
+      services.fleet().watch(stats.taskFailures());
+      return services;
     } catch (RuntimeException | Error failure) {
       databaseServices.close();
       throw failure;

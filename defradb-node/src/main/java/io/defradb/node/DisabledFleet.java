@@ -12,6 +12,7 @@ import io.defradb.fleet.Plan;
 import io.defradb.fleet.Stranding;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The fleet operations of a node that cannot be a member of a fleet. */
 record DisabledFleet(String reason) implements Fleet {
@@ -91,6 +92,11 @@ record DisabledFleet(String reason) implements Fleet {
 
   @Override
   public void replaceKey() {
+    throw error();
+  }
+
+  @Override
+  public void acknowledge(String name, Set<String> ids) {
     throw error();
   }
 }

@@ -1,6 +1,7 @@
 package io.defradb.node;
 
 import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
@@ -13,13 +14,15 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
  * Converts the status of a fleet to Prometheus metrics at each scrape. It keeps no meters between
- * scrapes, so the series of a revoked member end at once.
+ * scrapes, so the series of a revoked member end at once, except those of its withheld and lost
+ * writes.
  */
 final class FleetMetrics implements MultiCollector {
   /** The number of members with series of their own. Members that need attention come first. */
@@ -52,22 +55,54 @@ final class FleetMetrics implements MultiCollector {
       }
       Set<String> names = new HashSet<>(); // a repeated series would fail the whole scrape
       members.stream()
-          .filter(member -> member.state() != State.REVOKED)
-          .sorted(Comparator.comparing(MemberStatus::state))
+          .filter(member -> member.state() != State.REVOKED || hasUndelivered(member))
+          .sorted(
+              Comparator.comparing((MemberStatus member) -> !hasUndelivered(member))
+                  .thenComparing(member -> member.state() == State.OK)
+                  .thenComparing(MemberStatus::state))
           .limit(MEMBERS_MAX)
           .filter(member -> names.add(member.name()))
           .forEach(this::add);
     }
 
+    private static boolean hasUndelivered(MemberStatus member) {
+      return account(member).filter(MemberAccount::hasUndelivered).isPresent();
+    }
+
+    private static Optional<MemberAccount> account(MemberStatus member) {
+      return Optional.ofNullable(member.report()).map(MemberReport::account);
+    }
+
     private void add(MemberStatus member) {
       Labels name = Labels.of(MetricNames.MEMBER, member.name());
+      account(member)
+          .map(account -> AccountMetrics.entries(account.entries()))
+          .orElse(Map.of())
+          .forEach(
+              (labels, count) -> gauge(MetricNames.MEMBER_UNDELIVERED, name.merge(labels), count));
+      if (member.state() != State.REVOKED) {
+        addFigures(name, member);
+        account(member).ifPresent(account -> addFigures(name, account));
+      }
+    }
+
+    private void addFigures(Labels name, MemberAccount account) {
+      gauge(MetricNames.MEMBER_BEHIND, name, account.behind().toSeconds());
+      AccountMetrics.warnings(account.warnings())
+          .forEach(
+              (labels, count) -> gauge(MetricNames.MEMBER_WARNINGS, name.merge(labels), count));
+    }
+
+    private void addFigures(Labels name, MemberStatus member) {
       MemberReport report = member.report();
       Instant contact = member.lastContact();
       String version = report == null ? "" : printable(report.version());
       Labels info = Labels.of("role", member.role(), "group", member.group(), "version", version);
       gauge(MetricNames.MEMBER_VERSION, name.merge(info), 1);
       gauge(MetricNames.MEMBER_STATE, name.merge(label(member.state())), 1);
-      gauge(MetricNames.MEMBER_CONTACT, name, contact == null ? 0 : contact.getEpochSecond());
+      if (contact != null || member.state() != State.UNKNOWN) { // another hub may have contact
+        gauge(MetricNames.MEMBER_CONTACT, name, contact == null ? 0 : contact.getEpochSecond());
+      }
       if (report != null) {
         gauge(MetricNames.MEMBER_DESCRIPTION, name, report.description());
         gauge(MetricNames.MEMBER_BACKLOG, name, report.backlog());

@@ -63,6 +63,7 @@ final class MetricsPage {
     this.registry = register();
     this.consumerLag = MultiGauge.builder(MetricNames.CONSUMER_LAG).register(registry);
     this.peerMetrics = PeerMetrics.register(peers, registry);
+    registry.getPrometheusRegistry().register(new AccountMetrics(peers));
     registry.getPrometheusRegistry().register(new FleetMetrics(fleet));
     registry.getPrometheusRegistry().register(new RetentionMetrics(retention));
   }

@@ -47,6 +47,8 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
     try {
 
       fleet.attach(peers.links(), new Rollout(database.database()));
+      fleet.watch(database.engine().taskFailures());
+
     } catch (RuntimeException | Error failure) {
       peers.close();
       throw failure;

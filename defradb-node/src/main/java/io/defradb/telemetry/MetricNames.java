@@ -91,6 +91,15 @@ public final class MetricNames {
   /** The label for the reason. */
   public static final String REASON = "reason";
 
+  public static final String ACCOUNT_PENDING = "defradb.account.pending";
+  public static final String ACCOUNT_PENDING_AGE = "defradb.account.pending.age.seconds";
+
+  /** Labelled with {@code state}, {@link #REASON} and {@code collection}. */
+  public static final String ACCOUNT_UNDELIVERED = "defradb.account.undelivered";
+
+  /** Labelled with {@link #CAUSE} and {@code collection}. */
+  public static final String ACCOUNT_WARNINGS = "defradb.account.warnings";
+
   public static final String FLEET_DESCRIPTION = "defradb.fleet.description";
   public static final String FLEET_CONNECTIONS_REJECTED = "defradb.fleet.connections.rejected";
 
@@ -110,6 +119,14 @@ public final class MetricNames {
   public static final String MEMBER_DESCRIPTION = "defradb.fleet.member.description";
   public static final String MEMBER_BACKLOG = "defradb.fleet.member.backlog";
   public static final String MEMBER_BACKLOG_AGE = "defradb.fleet.member.backlog.age.seconds";
+  public static final String MEMBER_BEHIND = "defradb.fleet.member.behind.seconds";
+
+  /** Labelled like {@link #ACCOUNT_UNDELIVERED}. */
+  public static final String MEMBER_UNDELIVERED = "defradb.fleet.member.undelivered";
+
+  /** Labelled like {@link #ACCOUNT_WARNINGS}. */
+  public static final String MEMBER_WARNINGS = "defradb.fleet.member.warnings";
+
   public static final String MEMBER_FREE_DISK = "defradb.fleet.member.free.disk.bytes";
   public static final String MEMBER_COMMITS_REJECTED = "defradb.fleet.member.commits.rejected";
   public static final String MEMBER_SENT = "defradb.fleet.member.sent.bytes";
@@ -159,6 +176,10 @@ public final class MetricNames {
           entry(BITSWAP_RECEIVED, "Blocks received from peers"),
           entry(BITSWAP_SENT, "Blocks sent to peers"),
           entry(BITSWAP_DROPPED, "Block fetches, blocks, wants and responses dropped, by reason"),
+          entry(ACCOUNT_PENDING, "Documents with changes that wait to be delivered"),
+          entry(ACCOUNT_PENDING_AGE, "Seconds that the oldest of these changes has waited"),
+          entry(ACCOUNT_UNDELIVERED, "Documents with withheld or lost changes, until acknowledged"),
+          entry(ACCOUNT_WARNINGS, "Received documents with a warning"),
           entry(FLEET_DESCRIPTION, "Number of the fleet's newest description"),
           entry(FLEET_CONNECTIONS_REJECTED, "Connections of peers that the fleet did not admit"),
           entry(FLEET_MEMBERS, "Members of the fleet, by state"),
@@ -169,6 +190,9 @@ public final class MetricNames {
           entry(MEMBER_DESCRIPTION, "Number of the description that the member has applied"),
           entry(MEMBER_BACKLOG, "Documents with changes that no hub has acknowledged"),
           entry(MEMBER_BACKLOG_AGE, "Seconds that the oldest of these changes had waited"),
+          entry(MEMBER_BEHIND, "Seconds for which the device had lacked changes of its hub"),
+          entry(MEMBER_UNDELIVERED, "Documents with withheld or lost changes, until acknowledged"),
+          entry(MEMBER_WARNINGS, "Documents that the member has received with a warning"),
           entry(MEMBER_FREE_DISK, "Free bytes on the disk of the member's store"),
           entry(MEMBER_COMMITS_REJECTED, "Rejected commits that the member has sent or received"),
           entry(MEMBER_SENT, "Bytes that the member has sent to peers"),

@@ -21,6 +21,7 @@ public final class FleetGroup {
   private static List<Entry> entries() {
     return List.of(
         FleetMemberCommands.admit(),
+        AcknowledgeCommands.ofMember(Terminal::isAttached),
         FleetApplyCommand.command(Terminal::isAttached),
         FleetMemberCommands.change(Terminal::isAttached),
         FleetInviteCommand.command(Terminal::isAttached),

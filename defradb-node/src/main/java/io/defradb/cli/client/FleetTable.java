@@ -16,14 +16,14 @@ import java.util.StringJoiner;
  */
 final class FleetTable {
   static final List<String> STATES =
-      List.of("ok", "lagging", "failing", "silent", "cloned", "revoked");
+      List.of("ok", "unknown", "lagging", "failing", "silent", "cloned", "revoked");
   private static final List<String> HEADS =
       List.of(
-          "NAME ROLE STATE CONTACT HUB VERSION DESCRIPTION BACKLOG AGE FREE REJECTED SENT RECEIVED"
-              .concat(" LABELS")
+          "NAME ROLE STATE CONTACT HUB VERSION DESCRIPTION BACKLOG AGE WITHHELD LOST FREE REJECTED"
+              .concat(" SENT RECEIVED LABELS")
               .split(" "));
   private static final int VERSION_LENGTH_MAX = 24;
-  private static final int PROBLEM_LENGTH_MAX = 500;
+  private static final int PROBLEM_LENGTH_MAX = 1_200;
   private static final String NONE = "-";
 
   private FleetTable() {}
@@ -101,6 +101,8 @@ final class FleetTable {
             report.path("backlog").asLong() > 0
                 ? age(report.path("backlogAgeSeconds").asLong())
                 : "",
+            undelivered(report, "withheld"),
+            undelivered(report, "lost"),
             bytes(report.path("freeDiskBytes")),
             report.path("rejectedCommits").asText(),
             bytes(report.path("sentBytes")),
@@ -111,6 +113,11 @@ final class FleetTable {
         .toList();
   }
 
+  /** Returns a count of the member's account, or a question mark if it has reported none. */
+  private static String undelivered(JsonNode report, String state) {
+    return report.isObject() ? report.path("account").path(state).asText("?") : "";
+  }
+
   private static List<String> problems(JsonNode member) {
     List<String> problems = new ArrayList<>();
     String error = member.path("report").path("descriptionError").asText();
@@ -118,6 +125,7 @@ final class FleetTable {
       problems.add("cannot apply the description: " + error);
     }
     member.path("report").path("problems").forEach(problem -> problems.add(problem.asText()));
+    member.path("findings").forEach(finding -> problems.add(finding.asText()));
     member.path("report").path("notes").forEach(note -> problems.add("note: " + note.asText()));
     return problems.stream()
         .map(text -> member.path("name").asText() + ": " + shortened(text, PROBLEM_LENGTH_MAX))

@@ -28,6 +28,7 @@ final class AuditDetails {
           "docid",
           "docids",
           "dry_run",
+          "entries",
           "expiresin",
           "filepath",
           "force",

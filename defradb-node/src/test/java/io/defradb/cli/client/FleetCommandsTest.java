@@ -222,10 +222,10 @@ class FleetCommandsTest {
             "Fleet farm, description 3, seen from hub-a (has the key): 1 failing, 1 silent;"
                 + " rejected connections: 1",
             "",
-            "NAME ROLE STATE CONTACT HUB VERSION DESCRIPTION BACKLOG AGE FREE REJECTED SENT"
+            "NAME ROLE STATE CONTACT HUB VERSION DESCRIPTION BACKLOG AGE WITHHELD LOST FREE REJECTED SENT"
                 + " RECEIVED LABELS",
-            "new device silent never - - - - - - - - - -",
-            "pump device failing 5m hub-a 1\\u001b[2J\\n 2 12 2h 1.5GB 4 999B 1.0MB site=north",
+            "new device silent never - - - - - - - - - - - -",
+            "pump device failing 5m hub-a 1\\u001b[2J\\n 2 12 2h ? ? 1.5GB 4 999B 1.0MB site=north",
             "",
             "pump: cannot apply the description: disk\\rfull\\u202e");
   }

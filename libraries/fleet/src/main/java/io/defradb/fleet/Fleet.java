@@ -3,6 +3,7 @@ package io.defradb.fleet;
 import io.defradb.acp.Principal;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The fleet operations of a node. All methods block and are thread-safe. Except for {@link #status}
@@ -65,6 +66,17 @@ public interface Fleet {
 
   /** Returns all members on a hub, and only this node on a device; empty outside a fleet. */
   Optional<FleetStatus> status();
+
+  /**
+   * Hides entries and warnings of a member's account at all hubs until they grow, also if the
+   * member is offline or revoked. Throws POSITION_MISMATCH unless the status still shows all of
+   * them.
+   *
+   * @param ids see {@link MemberAccount#ids}
+   */
+  default void acknowledge(String name, Set<String> ids) {
+    throw new UnsupportedOperationException();
+  }
 
   /** Returns the fleet's private key as one line of text. Throws if the key is offline. */
   String exportKey();

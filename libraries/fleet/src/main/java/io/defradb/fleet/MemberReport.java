@@ -2,6 +2,7 @@ package io.defradb.fleet;
 
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The figures that a member reports to its hub. All text comes from the member and is not trusted.
@@ -15,9 +16,11 @@ import java.util.List;
  * @param rejectedCommits the member's commits that a hub has rejected, and the commits of others
  *     that the member has rejected, since its start
  * @param sentBytes the bytes sent to peers since the member's start
- * @param problems the current problems of replication, a sentence each
+ * @param problems the current problems of replication, a sentence each. A status adds the entries
+ *     of the account
  * @param notes what applying the description has done to existing data, and the last commits of
  *     others that were outside their filters, a sentence each
+ * @param account {@code null} if the member's release cannot say what is withheld or lost
  */
 public record MemberReport(
     String version,
@@ -30,10 +33,57 @@ public record MemberReport(
     long sentBytes,
     long receivedBytes,
     List<String> problems,
-    List<String> notes) {
+    List<String> notes,
+    @Nullable MemberAccount account) {
   /** Copies the lists. */
   public MemberReport {
     problems = List.copyOf(problems);
     notes = List.copyOf(notes);
+  }
+
+  /** Creates a report without an account. */
+  public MemberReport(
+      String version,
+      long description,
+      String descriptionError,
+      long backlog,
+      Duration backlogAge,
+      long freeDiskBytes,
+      long rejectedCommits,
+      long sentBytes,
+      long receivedBytes,
+      List<String> problems,
+      List<String> notes) {
+    this(
+        version,
+        description,
+        descriptionError,
+        backlog,
+        backlogAge,
+        freeDiskBytes,
+        rejectedCommits,
+        sentBytes,
+        receivedBytes,
+        problems,
+        notes,
+        null);
+  }
+
+  /** Returns a report with the same figures. */
+  public MemberReport with(
+      List<String> otherProblems, List<String> otherNotes, MemberAccount otherAccount) {
+    return new MemberReport(
+        version,
+        description,
+        descriptionError,
+        backlog,
+        backlogAge,
+        freeDiskBytes,
+        rejectedCommits,
+        sentBytes,
+        receivedBytes,
+        otherProblems,
+        otherNotes,
+        otherAccount);
   }
 }

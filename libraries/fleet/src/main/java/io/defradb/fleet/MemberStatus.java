@@ -1,6 +1,7 @@
 package io.defradb.fleet;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param lastContact by the clock of that hub; now while the member is connected
  * @param certificateExpiry {@code null} for a hub or a listed peer, which do not expire
  * @param report the last report; {@code null} if the member has never reported
+ * @param findings why the member is lagging or its state is unknown, or what this hub finds wrong
+ *     with it, a sentence each
  */
 public record MemberStatus(
     String name,
@@ -23,7 +26,8 @@ public record MemberStatus(
     String hub,
     @Nullable Instant lastContact,
     @Nullable Instant certificateExpiry,
-    @Nullable MemberReport report) {
+    @Nullable MemberReport report,
+    List<String> findings) {
   /** The summary of a member's state. The first constant that applies is reported. */
   public enum State {
     REVOKED,
@@ -31,15 +35,45 @@ public record MemberStatus(
     CLONED,
     /** No hub has a connection to the member. */
     SILENT,
-    /** The member cannot apply the description, or its replication has a problem. */
+    /** The member cannot apply the description, has a problem, or has withheld or lost writes. */
     FAILING,
-    /** The member has an older description, or a change that has waited for over a minute. */
+    /** A description, a change in either direction, or the member's report is overdue. */
     LAGGING,
-    OK
+    /** Nothing is overdue, withheld or lost, in either direction. */
+    OK,
+    /** No fault is known, but the member cannot report one: it is a listed peer, or too old. */
+    UNKNOWN
   }
 
-  /** Copies the map. */
+  /** Copies the collections. */
   public MemberStatus {
     labels = Map.copyOf(labels);
+    findings = List.copyOf(findings);
+  }
+
+  /** Creates a status without findings. */
+  public MemberStatus(
+      String name,
+      String peerId,
+      String role,
+      Map<String, String> labels,
+      String group,
+      State state,
+      String hub,
+      @Nullable Instant lastContact,
+      @Nullable Instant certificateExpiry,
+      @Nullable MemberReport report) {
+    this(
+        name,
+        peerId,
+        role,
+        labels,
+        group,
+        state,
+        hub,
+        lastContact,
+        certificateExpiry,
+        report,
+        List.of());
   }
 }

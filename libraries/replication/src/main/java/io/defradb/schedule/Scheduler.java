@@ -98,6 +98,11 @@ public final class Scheduler implements Executor, AutoCloseable {
     }
   }
 
+  /** Returns the failures of the tasks, and of the event loop. */
+  public TaskFailures failures() {
+    return failures;
+  }
+
   public EventLoop loop() {
     return loop;
   }

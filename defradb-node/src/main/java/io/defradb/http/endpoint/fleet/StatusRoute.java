@@ -1,21 +1,30 @@
 package io.defradb.http.endpoint.fleet;
 
+import io.defradb.db.account.Account;
 import io.defradb.document.JsonWriter;
+import io.defradb.fleet.Fleet;
 import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
+import io.defradb.http.HttpCall;
 import io.defradb.http.Response;
+import io.defradb.http.endpoint.p2p.AccountJson;
+import io.defradb.json.JsonMembers;
+import io.defradb.json.JsonShape;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Defines the HTTP operation {@code GET /api/v0/fleet/status}, which lists the members with their
  * last reports. The response has the node's time, so that ages do not depend on the client's clock.
+ * It also defines the operation that acknowledges what the status shows.
  */
 final class StatusRoute {
   private static final String STATUS =
@@ -26,7 +35,8 @@ final class StatusRoute {
       "members":{"type":"array","items":{"type":"object","properties":{"name":{"type":"string"},
       "peerId":{"type":"string"},"role":{"type":"string"},
       "labels":{"type":"object","additionalProperties":{"type":"string"}},"group":{"type":"string"},
-      "state":{"type":"string","enum":["revoked","cloned","silent","failing","lagging","ok"]},
+      "state":{"type":"string","enum":["revoked","cloned","silent","failing","lagging","ok","unknown"]},
+      "findings":{"type":"array","items":{"type":"string"}},
       "hub":{"type":"string"},"lastContact":{"type":"string","format":"date-time","nullable":true},
       "certificateExpiry":{"type":"string","format":"date-time","nullable":true},
       "report":{"type":"object","nullable":true,"properties":{"version":{"type":"string"},
@@ -35,8 +45,15 @@ final class StatusRoute {
       "freeDiskBytes":{"type":"integer","nullable":true},"rejectedCommits":{"type":"integer"},
       "sentBytes":{"type":"integer"},"receivedBytes":{"type":"integer"},
       "notes":{"type":"array","items":{"type":"string"}},
-      "problems":{"type":"array","items":{"type":"string"}}}}}}}}}\
-      """;
+      "problems":{"type":"array","items":{"type":"string"}},
+      "account":{"type":"object","nullable":true,"properties":{%s,
+      "omittedEntries":{"type":"integer"},"omittedWarnings":{"type":"integer"},
+      "behindSeconds":{"type":"integer"}}}}}}}}}}\
+      """
+          .formatted(AccountJson.PROPERTIES);
+
+  private static final JsonShape ACKNOWLEDGEMENT =
+      JsonShape.of("http.acknowledgementRequest").text("name").texts("entries");
 
   private StatusRoute() {}
 
@@ -49,7 +66,24 @@ final class StatusRoute {
                 fleet
                     .status()
                     .map(status -> response(status, clock.instant()))
-                    .orElseGet(StatusRoute::noFleet)));
+                    .orElseGet(StatusRoute::noFleet)),
+        new FleetRoute(
+            FleetRoute.post(
+                    "/fleet/acknowledge",
+                    "fleet_acknowledge",
+                    "Hide entries of a member's account and its warnings until they grow")
+                .jsonBody(
+                    """
+                    {"type":"object","required":["name","entries"],"properties":{
+                    "name":{"type":"string"},"entries":{"type":"array","items":{"type":"string"}}}}\
+                    """),
+            StatusRoute::acknowledge));
+  }
+
+  private static Response acknowledge(Fleet fleet, HttpCall call) {
+    JsonMembers body = call.bodyJson(ACKNOWLEDGEMENT);
+    fleet.acknowledge(body.text("name"), new TreeSet<>(body.texts("entries")));
+    return Response.empty();
   }
 
   private static Response noFleet() {
@@ -79,7 +113,9 @@ final class StatusRoute {
     json.name("hub").string(member.hub());
     write(json.name("lastContact"), member.lastContact());
     write(json.name("certificateExpiry"), member.certificateExpiry());
-    write(json.name("report"), member.report());
+    json.name("findings").beginArray();
+    member.findings().forEach(json::string);
+    write(json.endArray().name("report"), member.report());
     json.endObject();
   }
 
@@ -106,7 +142,20 @@ final class StatusRoute {
     report.problems().forEach(json::string);
     json.endArray().name("notes").beginArray();
     report.notes().forEach(json::string);
-    json.endArray().endObject();
+    json.endArray().name("account");
+    MemberAccount account = report.account();
+    if (account == null) {
+      json.nullValue();
+    } else {
+      AccountJson.write(
+          json.beginObject(),
+          new Account(report.backlog(), report.backlogAge(), account.entries()),
+          account.warnings());
+      json.name("omittedEntries").number(account.omittedEntries());
+      json.name("omittedWarnings").number(account.omittedWarnings());
+      json.name("behindSeconds").number(account.behind().toSeconds()).endObject();
+    }
+    json.endObject();
   }
 
   private static void write(JsonWriter json, @Nullable Instant time) {

@@ -9,7 +9,7 @@ import { poll } from '../ui/poll.js';
 const AGAIN_MILLIS = 5000;
 const PAGE_ROWS = 100;
 /** The states in the order of urgency, which is the table's first order. */
-const STATES = ['cloned', 'failing', 'silent', 'lagging', 'ok', 'revoked'];
+const STATES = ['cloned', 'failing', 'silent', 'lagging', 'unknown', 'ok', 'revoked'];
 const collator = new Intl.Collator(undefined, { numeric: true });
 
 /** Each column has a value to sort by, and optionally a function that makes its cell. */
@@ -24,6 +24,8 @@ const COLUMNS = [
   { head: 'description', isNumber: true, value: (member) => member.report?.description, cell: description },
   { head: 'backlog', isNumber: true, value: (member) => member.report?.backlog, cell: count },
   { head: 'its age', isNumber: true, value: (member) => (member.report?.backlog ? member.report.backlogAgeSeconds : null), cell: age },
+  { head: 'withheld', isNumber: true, value: (member) => member.report?.account?.withheld, cell: count },
+  { head: 'lost', isNumber: true, value: (member) => member.report?.account?.lost, cell: count },
   { head: 'free disk', isNumber: true, value: (member) => member.report?.freeDiskBytes, cell: bytes },
   { head: 'rejected', isNumber: true, value: (member) => member.report?.rejectedCommits, cell: count },
   { head: 'sent', isNumber: true, value: (member) => member.report?.sentBytes, cell: bytes },
@@ -166,8 +168,8 @@ function problems({ report }) {
   return [...(report?.descriptionError ? [`Cannot apply the description: ${report.descriptionError}`] : []), ...(report?.problems ?? [])];
 }
 
-function notes({ report }) {
-  return report?.notes ?? [];
+function notes({ findings, report }) {
+  return [...(findings ?? []), ...(report?.notes ?? [])];
 }
 
 function labels(member) {

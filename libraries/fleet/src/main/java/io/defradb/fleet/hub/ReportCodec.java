@@ -1,21 +1,35 @@
 package io.defradb.fleet.hub;
 
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.signed.Fields;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes the reports of members. Decoding truncates their text and clamps their numbers. */
+/**
+ * Encodes the reports of members. Both directions shorten their text and lists, visibly, and
+ * decoding clamps their numbers.
+ */
 public final class ReportCodec {
   private static final int VERSION_LENGTH_MAX = 32;
   private static final int TEXT_LENGTH_MAX = 600;
-  private static final int PROBLEMS_MAX = 4;
+  private static final int PROBLEMS_MAX = 8;
   private static final long AGE_SECONDS_MAX = Integer.MAX_VALUE;
+
+  /** Precedes the problems if the account has entries, for hubs that do not read accounts. */
+  private static final String UNDELIVERED =
+      "writes are withheld or lost; `defradb fleet status` on the member lists them";
 
   private ReportCodec() {}
 
   /** Encodes a report, with short keys because devices send it periodically. */
   public static Fields encode(MemberReport report) {
+    MemberAccount account = report.account();
+    List<String> problems = new ArrayList<>(truncate(report.problems()));
+    if (account != null && account.hasUndelivered()) {
+      problems.add(0, UNDELIVERED);
+    }
     return new Fields()
         .put("v", report.version())
         .put("d", report.description())
@@ -26,12 +40,18 @@ public final class ReportCodec {
         .put("x", report.rejectedCommits())
         .put("s", report.sentBytes())
         .put("r", report.receivedBytes())
-        .put("p", truncate(report.problems()))
+        .put("p", problems)
+        .put("A", account == null ? null : AccountCodec.encode(account))
         .put("n", report.notes().isEmpty() ? null : truncate(report.notes()));
   }
 
   /** Decodes a report. */
   public static MemberReport decode(Fields fields) {
+    MemberAccount account = fields.optional("A", AccountCodec::decode);
+    List<String> problems = new ArrayList<>(fields.list("p", String.class));
+    if (account != null) {
+      problems.remove(UNDELIVERED);
+    }
     return new MemberReport(
         truncate(fields.text("v"), VERSION_LENGTH_MAX),
         Math.max(0, fields.number("d")),
@@ -42,15 +62,21 @@ public final class ReportCodec {
         Math.max(0, fields.number("x")),
         Math.max(0, fields.number("s")),
         Math.max(0, fields.number("r")),
-        truncate(fields.list("p", String.class)),
-        truncate(fields.list("n", String.class)));
+        truncate(problems),
+        truncate(fields.list("n", String.class)),
+        account);
   }
 
-  private static List<String> truncate(List<String> problems) {
-    return problems.stream()
-        .limit(PROBLEMS_MAX)
-        .map(text -> truncate(text, TEXT_LENGTH_MAX))
-        .toList();
+  private static List<String> truncate(List<String> sentences) {
+    List<String> kept = sentences;
+    if (sentences.size() > PROBLEMS_MAX) {
+      kept = new ArrayList<>(sentences.subList(0, PROBLEMS_MAX - 1));
+      kept.add(
+          "and "
+              + (sentences.size() - kept.size())
+              + " more; `defradb fleet status` on the member lists them");
+    }
+    return kept.stream().map(text -> truncate(text, TEXT_LENGTH_MAX)).toList();
   }
 
   private static String truncate(String text, int max) {

@@ -2,9 +2,11 @@ package io.defradb.fleet.peer;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.hub.Assignments;
 import io.defradb.fleet.hub.InvitationRules;
+import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.rights.MemberDirectory;
@@ -23,6 +25,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -72,16 +76,51 @@ public record Membership(
 
   /** On a hub, returns the last contact with a device or another hub. */
   public Optional<RegisteredDevice.Contact> contact(FleetState state, PeerId peer) {
-    return state.isHub(peer)
-        ? sessions.hubContact(peer)
-        : registry.find(peer).map(RegisteredDevice::contact);
+    Optional<RegisteredDevice> device = registry.find(peer);
+    if (device.isPresent() && !state.isHub(peer)) {
+      return device.map(RegisteredDevice::contact);
+    }
+    RegisteredDevice.Contact reported =
+        registry.history(peer).map(MemberHistory::contact).orElse(null);
+    return sessions
+        .hubContact(peer)
+        .filter(time -> reported == null || time.isAfter(reported.time()))
+        .map(time -> RegisteredDevice.Contact.after(reported, name(), time, null))
+        .or(() -> Optional.ofNullable(reported));
+  }
+
+  /** Returns the IDs of the entries of a member's account that operators have acknowledged. */
+  public Set<String> acknowledged(PeerId peer) {
+    return registry.history(peer).map(it -> it.acknowledged().keySet()).orElse(Set.of());
+  }
+
+  /** Returns the acknowledged entries that the member's last report still has. */
+  public Set<String> undeliveredAcknowledgements(FleetState state, PeerId peer) {
+    Set<String> ids = new TreeSet<>(acknowledged(peer));
+    if (!ids.isEmpty()) {
+      ids.retainAll(
+          contact(state, peer)
+              .map(RegisteredDevice.Contact::report)
+              .map(MemberReport::account)
+              .map(MemberAccount::ids)
+              .orElse(Set.of()));
+    }
+    return ids;
   }
 
   /** On a hub, records that a member has sent a message or has disconnected. */
   void recordContact(PeerId peer, @Nullable MemberReport report) {
     FleetState state = records.require();
     if (state.isHub() && state.isHub(peer)) {
-      sessions.recordHubContact(peer, name(), clock.instant(), report);
+      sessions.recordHubContact(peer, clock.instant());
+      if (report != null) { // hubs exchange each change, so a mere message must not be one
+        MemberHistory last = registry.history(peer).orElse(MemberHistory.of(peer, ""));
+        registry.mergeHistories(
+            List.of(
+                last.withContact(
+                    RegisteredDevice.Contact.after(
+                        last.contact(), name(), clock.instant(), report))));
+      }
     } else if (state.isHub()) {
       registry.recordContact(peer, name(), clock.instant(), report);
     }

@@ -21,9 +21,11 @@ import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Spreads the fleet's records over admitted connections, and carries reports to the hubs. Each
@@ -50,6 +52,7 @@ public final class RecordExchange
   private final FairShareLimiter<PeerId> unsent = new FairShareLimiter<>(UNSENT_KILOBYTES_MAX, 8);
 
   private volatile Runnable onReportRequest = () -> {};
+  private volatile Consumer<Set<String>> onAcknowledgement = ids -> {};
 
   public RecordExchange(Membership membership, Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -89,6 +92,11 @@ public final class RecordExchange
   /** Sets the listener that is called when a hub asks for a report. It must not block. */
   public void onReportRequest(Runnable listener) {
     onReportRequest = listener;
+  }
+
+  /** Sets the listener for the IDs of entries that an operator has acknowledged at a hub. */
+  public void onAcknowledgement(Consumer<Set<String>> listener) {
+    onAcknowledgement = listener;
   }
 
   /**
@@ -149,7 +157,11 @@ public final class RecordExchange
         .thenCompose(stream -> SingleMessages.request(stream, message, RESPONSE_BYTES_MAX, TIMEOUT))
         .thenApplyAsync(
             response -> {
-              messages.accept(session, request, Fields.decode(response));
+              Fields fields = Fields.decode(response);
+              if (fields.has("acknowledged") && state.isHub(session.peer())) {
+                onAcknowledgement.accept(Set.copyOf(fields.list("acknowledged", String.class)));
+              }
+              messages.accept(session, request, fields);
               updateHubs();
               return Outcome.AGAIN;
             },

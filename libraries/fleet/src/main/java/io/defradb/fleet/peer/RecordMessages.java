@@ -11,11 +11,12 @@ import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.RecordBatch;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Creates and applies the messages of {@link RecordExchange}. Applying a message blocks. */
 record RecordMessages(Membership membership) {
   private static final int RECORDS_MAX = 2000;
-  private static final int DEVICES_MAX = 200;
+  private static final int DEVICES_MAX = 100;
 
   /** Returns the version of the registry if it is shared with a session's peer, or else 0. */
   long registryVersion(FleetState state, Session session) {
@@ -75,6 +76,10 @@ record RecordMessages(Membership membership) {
           .put("devices", page.devices().stream().map(this::withPresence).toList())
           .put("histories", page.histories().stream().map(MemberHistory::toFields).toList())
           .put("a", page.version());
+    }
+    Set<String> acknowledged = membership.undeliveredAcknowledgements(state, session.peer());
+    if (request.has("report") && !acknowledged.isEmpty()) {
+      response.put("acknowledged", List.copyOf(acknowledged));
     }
     session.responded(own, version);
     return response;

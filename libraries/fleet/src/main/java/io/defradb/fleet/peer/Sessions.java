@@ -1,7 +1,5 @@
 package io.defradb.fleet.peer;
 
-import io.defradb.fleet.MemberReport;
-import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
@@ -12,12 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
-/** The admitted connections to members, and the last reports of other hubs. Thread-safe. */
+/** The admitted connections to members, and the last contacts with other hubs. Thread-safe. */
 public final class Sessions {
   private final Map<PeerId, List<Session>> byPeer = new LinkedHashMap<>();
-  private final Map<PeerId, RegisteredDevice.Contact> hubContacts = new ConcurrentHashMap<>();
+  private final Map<PeerId, Instant> hubContacts = new ConcurrentHashMap<>();
 
   synchronized void add(Session session) {
     List<Session> longer = new ArrayList<>(of(session.peer()));
@@ -64,13 +61,12 @@ public final class Sessions {
     return of(peer).stream().reduce((older, newer) -> newer);
   }
 
-  void recordHubContact(PeerId hub, String self, Instant now, @Nullable MemberReport report) {
-    hubContacts.compute(
-        hub, (peer, last) -> RegisteredDevice.Contact.after(last, self, now, report));
+  void recordHubContact(PeerId hub, Instant now) {
+    hubContacts.put(hub, now);
   }
 
   /** Returns the last contact with another hub since this node's start. */
-  public Optional<RegisteredDevice.Contact> hubContact(PeerId hub) {
+  Optional<Instant> hubContact(PeerId hub) {
     return Optional.ofNullable(hubContacts.get(hub));
   }
 }

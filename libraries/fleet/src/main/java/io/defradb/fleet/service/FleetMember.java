@@ -12,6 +12,7 @@ import io.defradb.fleet.peer.RecordExchange;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.signed.JoinToken;
 import io.defradb.fleet.state.FleetRecords;
+import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.FleetStore;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
@@ -22,6 +23,7 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,6 +52,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   final RecordExchange exchange;
   final Reporter reporter;
   private final LinkServices links;
+  private final MemberAcknowledgements acknowledgements;
   private final StatusView view;
   private final HubVisits visits;
   private final AtomicBoolean isActive = new AtomicBoolean();
@@ -92,7 +95,8 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
             follower,
             exchange,
             new MembershipNotices(displacements, rejoining, enrolment));
-    view = new StatusView(membership, hello, rootKey, reporter);
+    view = new StatusView(membership, hello, rootKey, reporter, links);
+    acknowledgements = new MemberAcknowledgements(membership, exchange, links);
     visits = new HubVisits(links.host(), flows, links.scheduler());
     updates =
         links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
@@ -102,6 +106,11 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     exchange.onReportRequest(
         () -> {
           reporter.makeDue();
+          queueUpdate();
+        });
+    exchange.onAcknowledgement(
+        ids -> {
+          links.accounting().acknowledge(ids);
           queueUpdate();
         });
     membership.assignments().register();
@@ -208,6 +217,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         .state()
         .filter(state -> state.member().isPresent())
         .ifPresent(visits::poll);
+    membership.records().state().ifPresent(acknowledgements::deliver);
     if (!updates.isIdle()) { // a change of the schema can take minutes
       publish();
     }
@@ -220,6 +230,11 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         .filter(
             attempt ->
                 !attempt.admitted().isDone() || attempt.admitted().isCompletedExceptionally());
+  }
+
+  /** See {@link Fleet#acknowledge}. */
+  void acknowledge(FleetState state, String name, Set<String> ids) {
+    acknowledgements.acknowledge(state, view.read(state), name, ids);
   }
 
   Optional<FleetStatus> status() {

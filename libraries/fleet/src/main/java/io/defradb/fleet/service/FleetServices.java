@@ -20,6 +20,7 @@ import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.FleetStore;
 import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.service.LinkServices;
 import java.time.Duration;
@@ -160,6 +161,11 @@ public final class FleetServices implements AutoCloseable {
       }
       throw new IllegalStateException(failure.getCause());
     }
+  }
+
+  /** Lets the member report the failures of further background tasks than its replication's. */
+  public void watch(TaskFailures failures) {
+    member().reporter.tasks.watch(failures);
   }
 
   /** Starts to dial the hubs. */

@@ -266,6 +266,11 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
   }
 
   @Override
+  public void acknowledge(String name, Set<String> ids) {
+    member.acknowledge(requireHub(), name, ids);
+  }
+
+  @Override
   public String exportKey() {
     requireHub();
     return member.rootKey.export();

@@ -3,6 +3,7 @@ package io.defradb.fleet.service;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.RetentionSummary;
 import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.flow.FlowStatus;
 import io.defradb.fleet.flow.Flows;
@@ -14,11 +15,17 @@ import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Warning;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.replication.service.PeerNetwork;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -31,7 +38,10 @@ import org.jspecify.annotations.Nullable;
 final class Reporter {
   private static final Duration HEARTBEAT = Duration.ofMinutes(5);
 
-  /** The interval while changes flow. */
+  /** A connected member whose report is older has missed two heartbeats. */
+  static final Duration STALE_AGE = HEARTBEAT.multipliedBy(2).plusMinutes(1);
+
+  /** The interval while changes flow, or while counts and notes change. */
   private static final Duration BUSY_INTERVAL = Duration.ofSeconds(30);
 
   /** A younger backlog is no news. */
@@ -44,6 +54,7 @@ final class Reporter {
   private final DescriptionFollower follower;
   private final RecordExchange exchange;
   final MembershipNotices notices;
+  final FailedTasks tasks;
   private final AtomicBoolean isRequested = new AtomicBoolean();
   private @Nullable MemberReport sent;
   private List<Connection> receivers = List.of();
@@ -65,20 +76,26 @@ final class Reporter {
     this.flows = flows;
     this.follower = follower;
     this.exchange = exchange;
+    tasks = new FailedTasks(links.host().loop()::nanoTime);
+    tasks.watch(links.scheduler().failures());
   }
 
   MemberReport current(FleetState state) {
     FlowStatus status = flows.status();
     List<String> problems = new ArrayList<>(ownProblems(state));
-    status.problems().forEach(problem -> problems.add(withHubName(state, problem).toString()));
+    tasks.poll();
+    tasks.problem().ifPresent(problems::add);
     for (RetentionSummary summary : links.retention().summaries()) {
       Stream.of(summary.fullCause(), summary.alarm())
           .filter(problem -> !problem.isEmpty())
           .forEach(problem -> problems.add(summary.collection() + ": " + problem));
     }
+    problems.addAll(sentences(state, status.problems()));
     DescriptionFollower.Progress progress = follower.progress();
     List<String> notes = new ArrayList<>(notices.notes(state));
     notes.addAll(progress.notes());
+    notes.addAll(sentences(state, status.warnings()));
+    tasks.note().ifPresent(notes::add);
     for (Rejections.Rejection rejection : links.rejectedWrites()) {
       notes.add(
           "Rejected a commit from "
@@ -97,7 +114,39 @@ final class Reporter {
         links.host().traffic().sentBytes(),
         links.host().traffic().receivedBytes(),
         problems,
-        notes);
+        notes,
+        account(status));
+  }
+
+  private MemberAccount account(FlowStatus status) {
+    Instant overdue = links.clock().instant().minus(MemberAccount.OVERDUE);
+    List<PeerId> hubsBehind =
+        MemberAccount.isOverdue(status.backlogAge()) ? flows.hubsBehind(overdue) : List.of();
+    return new MemberAccount(
+        status.account().entries(),
+        List.<Warning>of(),
+        0,
+        0,
+        flows.behind().truncatedTo(ChronoUnit.SECONDS),
+        hubsBehind.stream().map(PeerId::toString).toList());
+  }
+
+  /** Returns one sentence for each kind of problem, so that no kind crowds out another. */
+  private static List<String> sentences(FleetState state, List<SyncProblem> problems) {
+    Map<List<String>, List<SyncProblem>> kinds = new LinkedHashMap<>();
+    for (SyncProblem problem : problems) {
+      String subject = problem.docId().isEmpty() ? problem.message() : problem.collection();
+      kinds
+          .computeIfAbsent(
+              List.of(problem.peer(), problem.cause(), subject), any -> new ArrayList<>())
+          .add(problem);
+    }
+    return kinds.values().stream()
+        .map(
+            same ->
+                withHubName(state, same.get(0))
+                    + (same.size() == 1 ? "" : " (and at least " + (same.size() - 1) + " more)"))
+        .toList();
   }
 
   private String name(FleetState state, PeerId peer) {
@@ -154,6 +203,7 @@ final class Reporter {
 
   /** Sends a report if there is news, or if a hub has connected. */
   synchronized void report(FleetState state) {
+    tasks.poll();
     List<Connection> hubs =
         FlowPlans.otherHubs(state)
             .flatMap(hub -> membership.host().connections(hub.id()).stream())
@@ -185,9 +235,28 @@ final class Reporter {
             || !last.problems().equals(next.problems())
             || last.rejectedCommits() != next.rejectedCommits()
             || isStalled(last) != isStalled(next)
-            || (last.backlog() > 0 && next.backlog() == 0);
-    boolean isBusy = next.backlog() > 0;
+            || (last.backlog() > 0 && next.backlog() == 0)
+            || !outline(last).equals(outline(next));
+    MemberAccount before = Objects.requireNonNull(last.account());
+    MemberAccount now = Objects.requireNonNull(next.account());
+    boolean isBusy =
+        next.backlog() > 0
+            || MemberAccount.isOverdue(now.behind())
+            || !last.notes().equals(next.notes())
+            || !before.ids().equals(now.ids());
     return hasNews || since.compareTo(isBusy ? BUSY_INTERVAL : heartbeat) >= 0;
+  }
+
+  /** Returns the parts of an account that decide the member's state, without their counts. */
+  private static List<Object> outline(MemberReport report) {
+    MemberAccount account = Objects.requireNonNull(report.account());
+    return List.of(
+        account.entries().stream()
+            .map(it -> List.of(it.reason(), it.collection(), it.acknowledgedSeq()))
+            .toList(),
+        MemberAccount.isOverdue(report.backlogAge()),
+        MemberAccount.isOverdue(account.behind()),
+        account.hubsBehind());
   }
 
   static boolean isStalled(MemberReport report) {

@@ -1,10 +1,13 @@
 package io.defradb.fleet.service;
 
 import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.description.Description;
+import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.ListedPeer;
+import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.RootKey;
 import io.defradb.fleet.hub.Roster;
@@ -13,37 +16,48 @@ import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.Presence;
 import io.defradb.fleet.peer.RejectedException;
 import io.defradb.fleet.signed.Certificate;
+import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.signed.Signed;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
-import java.time.Duration;
+import io.defradb.replication.service.LinkServices;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Computes the status of the fleet's members from what this node knows. Reads the store. */
-record StatusView(Membership membership, HelloProtocol hello, RootKey rootKey, Reporter reporter) {
-  private static final Duration LAG_MAX = Duration.ofMinutes(1);
+record StatusView(
+    Membership membership,
+    HelloProtocol hello,
+    RootKey rootKey,
+    Reporter reporter,
+    LinkServices links) {
 
   FleetStatus read(FleetState state) {
     List<MemberStatus> members = new ArrayList<>();
+    MemberReport report = reporter.current(state);
     if (state.isHub()) {
+      Map<String, List<String>> hubDelays = hubDelays(state, report);
       new Roster(state, membership.registry())
           .byName()
           .forEach(
-              (name, member) ->
-                  members.add(
-                      member.peer().equals(state.self())
-                          ? own(state)
-                          : other(state, name, member)));
+              (name, member) -> {
+                List<String> delays = hubDelays.getOrDefault(member.peer().toString(), List.of());
+                members.add(
+                    member.peer().equals(state.self())
+                        ? own(state, report, delays)
+                        : other(state, name, member, delays));
+              });
+      addFormerHubs(state, members);
       addListed(state, members);
       addRejected(state, members);
     } else {
-      members.add(own(state));
+      members.add(own(state, report, List.of()));
     }
     members.sort(Comparator.comparing(MemberStatus::name));
     return new FleetStatus(
@@ -56,9 +70,29 @@ record StatusView(Membership membership, HelloProtocol hello, RootKey rootKey, R
         hello.countRejected());
   }
 
-  private MemberStatus own(FleetState state) {
+  /** Returns by peer ID which changes each hub lacks, according to the connected hubs. */
+  private Map<String, List<String>> hubDelays(FleetState state, MemberReport own) {
+    Map<String, List<String>> delays = new HashMap<>();
+    for (Charter.CharterHub hub : state.charter().hubs()) {
+      Optional<MemberReport> report =
+          hub.peer().equals(state.self())
+              ? Optional.of(own)
+              : membership
+                  .contact(state, hub.peer())
+                  .filter(any -> membership.sessions().isConnected(hub.peer()))
+                  .map(RegisteredDevice.Contact::report);
+      for (String peer :
+          report.map(MemberReport::account).map(MemberAccount::hubsBehind).orElse(List.of())) {
+        delays
+            .computeIfAbsent(peer, any -> new ArrayList<>())
+            .add("it has lacked changes of " + hub.name() + " for over a minute");
+      }
+    }
+    return delays;
+  }
+
+  private MemberStatus own(FleetState state, MemberReport report, List<String> delays) {
     Member self = state.member().orElse(new Member("", state.self(), "", "", Map.of()));
-    MemberReport report = reporter.current(state);
     String hub =
         state.isHub()
             ? self.name()
@@ -70,32 +104,39 @@ record StatusView(Membership membership, HelloProtocol hello, RootKey rootKey, R
             || state.member().isEmpty()
             || hello.rejection().filter(RejectedException::isRevocation).isPresent();
     Signed<Certificate> certificate = state.certificate();
+    Health health =
+        Health.of(state, !hub.isEmpty(), report, membership.acknowledged(state.self()), delays);
     return new MemberStatus(
         self.name(),
         self.peer().toString(),
         self.role(),
         self.labels(),
         state.group(self).orElse(""),
-        isRevoked ? MemberStatus.State.REVOKED : health(state, !hub.isEmpty(), report),
+        isRevoked ? MemberStatus.State.REVOKED : health.state(),
         hub,
         hub.isEmpty() ? null : membership.clock().instant(),
         certificate == null ? null : certificate.value().expiry(),
-        report);
+        health.report(),
+        health.findings());
   }
 
-  private MemberStatus other(FleetState state, String name, Member member) {
+  private MemberStatus other(FleetState state, String name, Member member, List<String> hubDelays) {
     PeerId peer = member.peer();
     Optional<RegisteredDevice> device = membership.registry().find(peer);
     Optional<RegisteredDevice.Contact> contact = membership.contact(state, peer);
     List<Presence> presences = membership.presences(state, peer);
     MemberReport report = contact.map(RegisteredDevice.Contact::report).orElse(null);
+    List<String> delays = new ArrayList<>(hubDelays);
+    contact.flatMap(last -> staleness(last, presences)).ifPresent(delays::add);
+    Health health =
+        Health.of(state, !presences.isEmpty(), report, membership.acknowledged(peer), delays);
     MemberStatus.State summary;
     if (state.isRevoked(peer)) {
       summary = MemberStatus.State.REVOKED;
     } else if (isCloned(presences)) {
       summary = MemberStatus.State.CLONED;
     } else {
-      summary = health(state, !presences.isEmpty(), report);
+      summary = health.state();
     }
     return new MemberStatus(
         name,
@@ -114,7 +155,40 @@ record StatusView(Membership membership, HelloProtocol hello, RootKey rootKey, R
             ? contact.map(RegisteredDevice.Contact::time).orElse(null)
             : membership.clock().instant(),
         device.map(each -> each.certificate().expiry()).orElse(null),
-        report);
+        health.report(),
+        health.findings());
+  }
+
+  /** Returns a sentence if the last report says nothing about a connected member's present. */
+  private Optional<String> staleness(RegisteredDevice.Contact contact, List<Presence> presences) {
+    Instant reported = contact.reported();
+    boolean isStale =
+        reported.isBefore(membership.clock().instant().minus(Reporter.STALE_AGE))
+            || presences.stream()
+                .allMatch(it -> it.since().getEpochSecond() > reported.getEpochSecond());
+    return isStale
+        ? Optional.of("it is connected, but its last report is from " + reported)
+        : Optional.empty();
+  }
+
+  /** Adds the revoked hubs whose last reports have entries that are not acknowledged. */
+  private void addFormerHubs(FleetState state, List<MemberStatus> members) {
+    for (MemberHistory history : membership.registry().histories()) {
+      if (history.contact() != null && state.isRevoked(history.peer())) {
+        String name = history.name();
+        boolean isTaken = members.stream().anyMatch(member -> member.name().equals(name));
+        MemberStatus former =
+            other(
+                state,
+                isTaken ? name + "~" + Roster.suffix(history.peer()) : name,
+                new Member(name, history.peer(), "", Hub.ROLE, Map.of()),
+                List.of());
+        Optional.ofNullable(former.report())
+            .map(MemberReport::account)
+            .filter(account -> !account.entries().isEmpty())
+            .ifPresent(account -> members.add(former));
+      }
+    }
   }
 
   private static boolean isCloned(List<Presence> presences) {
@@ -150,39 +224,25 @@ record StatusView(Membership membership, HelloProtocol hello, RootKey rootKey, R
             });
   }
 
-  /** Adds the listed peers that are connected to this hub. Nothing is known about the others. */
+  /** Adds the listed peers, of which this hub knows only its own connections and pushes. */
   private void addListed(FleetState state, List<MemberStatus> members) {
     String hub = state.member().map(Member::name).orElse("");
     for (ListedPeer peer : state.description().map(Description::peers).orElse(List.of())) {
-      if (!membership.host().connections(peer.id()).isEmpty()) {
-        members.add(
-            new MemberStatus(
-                peer.name(),
-                peer.id().toString(),
-                peer.role(),
-                peer.labels(),
-                "",
-                MemberStatus.State.OK,
-                hub,
-                membership.clock().instant(),
-                null,
-                null));
-      }
+      boolean isConnected = membership.host().isConnected(peer.id());
+      Health health = Health.ofListed(isConnected, links.pushProblems(peer.id()));
+      members.add(
+          new MemberStatus(
+              peer.name(),
+              peer.id().toString(),
+              peer.role(),
+              peer.labels(),
+              "",
+              health.state(),
+              isConnected ? hub : "",
+              isConnected ? membership.clock().instant() : null,
+              null,
+              null,
+              health.findings()));
     }
-  }
-
-  private static MemberStatus.State health(
-      FleetState state, boolean isConnected, @Nullable MemberReport report) {
-    if (!isConnected) {
-      return MemberStatus.State.SILENT;
-    }
-    if (report != null && !(report.descriptionError().isEmpty() && report.problems().isEmpty())) {
-      return MemberStatus.State.FAILING;
-    }
-    return report == null
-            || report.description() < Math.max(1, state.descriptionNumber())
-            || report.backlogAge().compareTo(LAG_MAX) > 0
-        ? MemberStatus.State.LAGGING
-        : MemberStatus.State.OK;
   }
 }

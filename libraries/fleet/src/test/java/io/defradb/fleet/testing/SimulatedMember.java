@@ -10,6 +10,7 @@ import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.LocalNode;
 import io.defradb.identity.Identity;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
+import io.defradb.logging.TaskFailures;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.replication.testing.ProtectedNotes;
@@ -113,5 +114,15 @@ public final class SimulatedMember extends SimulatedNode {
   /** Returns the result of the last start's {@link FleetServices#join}. */
   public CompletableFuture<Void> joined() {
     return joined;
+  }
+
+  /** Ends the reports and flows, as if they hung, and keeps the connections. */
+  public void stopFleet() {
+    Objects.requireNonNull(fleet).close();
+  }
+
+  /** See {@link FleetServices#watch}. */
+  public void watch(TaskFailures failures) {
+    Objects.requireNonNull(fleet).watch(failures);
   }
 }

@@ -66,6 +66,9 @@ class MonitoringSystemTest {
           "bottomk",
           "member",
           "state",
+          "collection",
+          "reason",
+          "cause",
           "version");
   private static final int AIRPORTS = 20;
 

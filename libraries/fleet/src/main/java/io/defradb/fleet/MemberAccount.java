@@ -1,0 +1,63 @@
+package io.defradb.fleet;
+
+import io.defradb.db.account.AccountEntry;
+import io.defradb.replication.Acknowledgements;
+import io.defradb.replication.Warning;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * The part of a member's report that says what has not arrived, besides its backlog. All text comes
+ * from the member and is not trusted.
+ *
+ * @param entries its withheld and lost writes
+ * @param warnings the warnings about documents that it has received
+ * @param omittedEntries the number of further entries, which did not fit into the report
+ * @param omittedWarnings the number of further warnings
+ * @param behind for how long a device has lacked changes that flow down to it
+ * @param hubsBehind the peer IDs of the other hubs for which a change of this hub is overdue
+ */
+public record MemberAccount(
+    List<AccountEntry> entries,
+    List<Warning> warnings,
+    long omittedEntries,
+    long omittedWarnings,
+    Duration behind,
+    List<String> hubsBehind) {
+  /** A change that has waited for longer is overdue. */
+  public static final Duration OVERDUE = Duration.ofMinutes(1);
+
+  /** Copies the lists. */
+  public MemberAccount {
+    entries = List.copyOf(entries);
+    warnings = List.copyOf(warnings);
+    hubsBehind = List.copyOf(hubsBehind);
+  }
+
+  /** Returns whether an age is overdue. It counts whole seconds, as a report does. */
+  public static boolean isOverdue(Duration age) {
+    return age.toSeconds() > OVERDUE.toSeconds();
+  }
+
+  /** Returns whether any write is withheld or lost. */
+  public boolean hasUndelivered() {
+    return !entries.isEmpty() || omittedEntries > 0;
+  }
+
+  /** Returns the IDs by which an operator acknowledges the entries and warnings. */
+  public Set<String> ids() {
+    return Acknowledgements.ids(entries, warnings);
+  }
+
+  /** Returns the account without the entries and warnings that have one of some IDs. */
+  public MemberAccount without(Set<String> ids) {
+    return new MemberAccount(
+        entries.stream().filter(entry -> !ids.contains(entry.id())).toList(),
+        warnings.stream().filter(warning -> !ids.contains(warning.id())).toList(),
+        omittedEntries,
+        omittedWarnings,
+        behind,
+        hubsBehind);
+  }
+}

@@ -1,0 +1,218 @@
+package io.defradb.fleet.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
+import io.defradb.document.DocId;
+import io.defradb.fleet.MemberAccount;
+import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.MemberStatus;
+import io.defradb.fleet.MemberStatus.State;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A hub's status shows what is overdue, withheld or lost, until it ends or is acknowledged. */
+class FleetStatusTest {
+  private static final String YAML =
+      """
+      name: plants
+      hubs: [{name: hub-a}, {name: hub-b}]
+      schema: |
+        type Part { sku: String @index(unique: true), qty: Int }
+        type Manual { page: Int }
+      flows:
+        - {collection: Part, direction: both}
+        - {collection: Manual, direction: down, rate: 1KB/s}
+      """;
+
+  private final SimulatedFleet fleet = new SimulatedFleet(1, YAML);
+  private final SimulatedMember hub = fleet.hub;
+  private final SimulatedMember otherHub = fleet.joinHub("hub-b");
+  private final SimulatedMember pump = fleet.join("pump", "", Map.of());
+  private int losses;
+
+  FleetStatusTest() {
+    awaitAtBothHubs("pump", State.OK);
+  }
+
+  private void awaitAtBothHubs(String name, State state) {
+    fleet.awaitState(hub, name, state);
+    fleet.awaitState(otherHub, name, state);
+  }
+
+  private static MemberStatus row(SimulatedMember viewer, String name) {
+    return SimulatedFleet.find(viewer, name).orElseThrow();
+  }
+
+  private static MemberReport report(SimulatedMember viewer, String name) {
+    return Objects.requireNonNull(row(viewer, name).report());
+  }
+
+  private static MemberAccount account(SimulatedMember viewer, String name) {
+    return Objects.requireNonNull(report(viewer, name).account());
+  }
+
+  private static DocId create(SimulatedMember node, String collection, String json) {
+    return node.replica().create(collection, json, EncryptionChoice.NONE);
+  }
+
+  /** Records a loss that has no DocIDs, so that each of them looks the same. */
+  private static void lose(SimulatedMember node, String collection) {
+    ConflictRetry.OWN.commit(
+        node.replica().database(),
+        transaction ->
+            new AccountStore(transaction)
+                .add(Reason.DROPPED_UNCONFIRMED, collection, 3, List.of()));
+  }
+
+  private void lose(SimulatedMember node) {
+    create(node, "Part", "{\"sku\":\"lost-" + losses++ + "\"}");
+    lose(node, "Part");
+  }
+
+  @Test
+  void givenALoss_whenAcknowledgedAtOneHub_thenItEndsEverywhereAndAnEqualLossIsShownAgain() {
+    lose(pump);
+    awaitAtBothHubs("pump", State.FAILING);
+    Set<String> seen = account(otherHub, "pump").ids();
+    assertThat(report(otherHub, "pump").problems())
+        .singleElement()
+        .asString()
+        .contains(seen)
+        .contains("3 documents of Part", Reason.DROPPED_UNCONFIRMED.remedy());
+
+    otherHub.fleet().acknowledge("pump", seen);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertThat(List.of(hub, otherHub, pump)).allMatch(it -> row(it, "pump").state() == State.OK);
+    assertThat(pump.replication().account().entries()).isEmpty();
+
+    lose(pump);
+
+    awaitAtBothHubs("pump", State.FAILING);
+    assertThatThrownBy(() -> hub.fleet().acknowledge("pump", seen))
+        .hasMessageContaining("has changed");
+  }
+
+  @Test
+  void givenAnOfflineMember_whenItsLossesAreAcknowledged_thenOnlyThoseThatWereSeenEnd() {
+    lose(pump);
+    lose(pump, "Manual");
+    awaitAtBothHubs("pump", State.FAILING);
+    List.of("hub-a", "hub-b").forEach(name -> fleet.network.part("pump", name));
+    awaitAtBothHubs("pump", State.SILENT);
+    lose(pump);
+
+    hub.fleet().acknowledge("pump", account(hub, "pump").ids());
+    fleet.await("the other hub hides them", () -> account(otherHub, "pump").entries().isEmpty());
+    List.of("hub-a", "hub-b").forEach(name -> fleet.network.join("pump", name));
+
+    awaitAtBothHubs("pump", State.FAILING);
+    fleet.run(Duration.ofSeconds(20));
+    assertThat(pump.replication().account().entries())
+        .isEqualTo(account(hub, "pump").entries())
+        .singleElement()
+        .returns("Part", AccountEntry::collection)
+        .returns(6L, AccountEntry::count);
+  }
+
+  @Test
+  void givenARevokedDeviceAndARevokedHub_whenTheHubRestarts_thenTheirLossesStayUntilAcknowledged() {
+    lose(pump);
+    lose(otherHub);
+    awaitAtBothHubs("pump", State.FAILING);
+    awaitAtBothHubs("hub-b", State.FAILING);
+    fleet.run(Duration.ofMinutes(1));
+    List.of(pump, otherHub).forEach(SimulatedMember::kill);
+    hub.fleet().revoke("pump", true);
+    hub.fleet().revoke("hub-b", true);
+    hub.kill();
+    hub.start();
+
+    for (String name : List.of("pump", "hub-b")) {
+      assertThat(row(hub, name).state()).isEqualTo(State.REVOKED);
+      assertThat(account(hub, name).entries()).hasSize(1);
+      hub.fleet().acknowledge(name, account(hub, name).ids());
+    }
+
+    assertThat(report(hub, "pump").problems()).isEmpty();
+    assertThat(SimulatedFleet.find(hub, "hub-b")).isEmpty();
+  }
+
+  @Test
+  void givenMoreEntriesThanFitIntoAReport_thenTheRestIsCountedAndFollowsTheAcknowledgement() {
+    IntStream.range(0, 40).forEach(i -> lose(pump, "Type" + i));
+    fleet.awaitState(hub, "pump", State.FAILING);
+    assertThat(report(hub, "pump").problems()).anyMatch(it -> it.contains("or lost writes: 8"));
+
+    hub.fleet().acknowledge("pump", account(hub, "pump").ids());
+
+    assertThat(row(hub, "pump").state()).isEqualTo(State.FAILING);
+    fleet.run(Duration.ofSeconds(20));
+    assertThat(account(hub, "pump").entries()).hasSize(8);
+  }
+
+  @Test
+  void givenADeviceThatIsBehindOnWhatFlowsDown_thenItLagsUntilItHasEverything() {
+    IntStream.range(0, 1_500).forEach(i -> create(hub, "Manual", "{\"page\":" + i + "}"));
+
+    fleet.run(Duration.ofSeconds(80));
+
+    assertThat(pump.replica().state().get("Manual")).hasSizeLessThan(1_500);
+    assertThat(row(hub, "pump").state()).isEqualTo(State.LAGGING);
+    assertThat(row(hub, "pump").findings()).singleElement().asString().contains("not received");
+    fleet.awaitState(hub, "pump", State.OK);
+    assertThat(pump.replica().state().get("Manual")).hasSize(1_500);
+  }
+
+  @Test
+  void givenAHubThatGetsAnothersChangesSlowly_thenBothLagUntilItHasThem() {
+    pump.kill();
+    fleet.network.limitRate(500);
+    IntStream.range(0, 1_500).forEach(i -> create(hub, "Manual", "{\"page\":" + i + "}"));
+
+    awaitAtBothHubs("hub-b", State.LAGGING);
+
+    assertThat(row(otherHub, "hub-b").findings()).anyMatch(it -> it.contains("hub-a"));
+    assertThat(row(hub, "hub-a").state()).isEqualTo(State.LAGGING);
+    awaitAtBothHubs("hub-b", State.OK);
+    assertThat(otherHub.replica().state().get("Manual")).hasSize(1_500);
+  }
+
+  @Test
+  void givenAConnectedMemberThatNoLongerReports_thenItLags() {
+    fleet.run(Duration.ofMinutes(30));
+    assertThat(row(hub, "pump").state()).isEqualTo(State.OK);
+
+    pump.stopFleet();
+
+    awaitAtBothHubs("pump", State.LAGGING);
+    assertThat(row(hub, "pump").findings()).singleElement().asString().contains("last report");
+  }
+
+  @Test
+  void givenAFailedBackgroundTask_thenTheMemberFailsForAWhileAndANoteRemains() {
+    var failures = new TaskFailures(Loggers.get("db"));
+    pump.watch(failures);
+
+    failures.count("Compacting the store");
+
+    awaitAtBothHubs("pump", State.FAILING);
+    awaitAtBothHubs("pump", State.OK);
+    assertThat(report(hub, "pump").notes()).singleElement().asString().contains("Compacting");
+  }
+}
