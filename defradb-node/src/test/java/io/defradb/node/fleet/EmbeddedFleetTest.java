@@ -139,6 +139,10 @@ class EmbeddedFleetTest {
         Sync sync = device.sync().join(token("pump")).start()) {
       assertThat(device.collectionNames()).containsExactly("Diary", "Task");
       sync.onStatus(status -> state.set(status.state()));
+      assertThatThrownBy(() -> sync.awaitSynced(PATIENCE)).hasMessageContaining("outside_filter");
+      assertThat(sync.acknowledge(sync.undelivered()))
+          .singleElement()
+          .matches(it -> it.count() == 1);
       sync.awaitSynced(PATIENCE);
 
       assertThat(local.list()).containsExactlyInAnyOrder(own, outside, assigned);

@@ -135,6 +135,24 @@ class FilteredReplicationTest {
   }
 
   @Test
+  void givenAFilter_thenTheStatusNamesWhatItLeavesOutAndCountsWhatIsPending() throws Exception {
+    create(source, "north", 1);
+    String south = create(source, "south", 2);
+    setFilter(NORTH);
+    assertReplicated(1);
+    target.close();
+    create(source, "north", 3);
+
+    JsonNode status =
+        JSON.readTree(sendRequest(source, "GET", "/api/v0/p2p/status", "").body()).get(0);
+
+    assertThat(status.get("Pending").asInt()).isOne();
+    assertThat(status.get("Undelivered")).isEmpty();
+    assertThat(status.at("/LeftOut/0/Count").asInt()).isOne();
+    assertThat(status.at("/LeftOut/0/DocIDs/0").asText()).isEqualTo(south);
+  }
+
+  @Test
   void givenExistingAndNewDocuments_whenFiltered_thenOnlyMatchingOnesArrive() throws Exception {
     create(source, "north", 1);
     create(source, "south", 2);

@@ -15,7 +15,8 @@ public record PeerAccount(Account account, List<LeftOut> leftOut) {
   }
 
   /**
-   * The documents of a collection that do not match a replicator's filter.
+   * The documents of a collection that do not match a replicator's filter, or that its peer may not
+   * read.
    *
    * @param filter as JSON
    * @param count an estimate for a large collection

@@ -85,6 +85,9 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
               }
               return true;
             });
+    if (!isForced && !transaction.undelivered(collection, null).isEmpty()) {
+      throw needsForce("their changes have not been delivered");
+    }
   }
 
   private DefraException needsForce(String reason) {

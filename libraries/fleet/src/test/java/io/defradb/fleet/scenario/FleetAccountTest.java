@@ -1,6 +1,7 @@
 package io.defradb.fleet.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
@@ -12,8 +13,10 @@ import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -265,6 +268,8 @@ class FleetAccountTest {
     create(north, "Reading", "{'site':'north','value':1}");
     create(north, "Reading", "{'site':'x','value':2}");
     settle();
+    assertThatThrownBy(() -> north.retention().truncate("Reading", Principal.NODE, false))
+        .hasMessageContaining("have not been delivered");
     offline(
         () -> {
           create(north, "Reading", "{'site':'north','value':3}");
@@ -272,6 +277,30 @@ class FleetAccountTest {
         });
 
     awaitEntries("dropped_unconfirmed Reading 2");
+  }
+
+  @Test
+  void givenAPolicyThatDropsUnconfirmedData_whenAnOfflineDeviceIsFull_thenTheDroppedAreLost() {
+    SimulatedFleet.apply(
+        hub, YAML + "retention: [{collection: Badge, maxSize: 1MB, dropUnconfirmed: true}]");
+    settle();
+    offline(
+        () -> {
+          var random = new Random(1);
+          var holder = new byte[10_000];
+          for (int i = 0; i < 150; i++) {
+            random.nextBytes(holder);
+            create(
+                north,
+                "Badge",
+                "{'no':'" + i + "','holder':'" + HexFormat.of().formatHex(holder) + "'}");
+            fleet.run(Duration.ofSeconds(1));
+          }
+        });
+
+    fleet.await("the rest has arrived", () -> account().pending() == 0);
+    assertThat(count(hub, "Badge")).isLessThan(150);
+    awaitEntries("dropped_unconfirmed Badge " + (150 - count(hub, "Badge")));
   }
 
   @Test

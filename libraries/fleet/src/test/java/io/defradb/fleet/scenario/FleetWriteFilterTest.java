@@ -318,7 +318,7 @@ class FleetWriteFilterTest {
         });
 
     fleet.await("the device reports", () -> report("north").description() == 2);
-    settle();
+    fleet.awaitState(hub, "north", State.FAILING);
     assertThat(north.replication().account().entries())
         .singleElement()
         .matches(entry -> entry.reason().equals("outside_filter") && entry.count() == 1);

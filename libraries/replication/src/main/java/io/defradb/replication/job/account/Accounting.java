@@ -11,6 +11,7 @@ import io.defradb.db.account.DeliveryMarks;
 import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
@@ -269,7 +270,13 @@ public final class Accounting implements DeliveryProgress {
         }
       }
     }
-    store(changes);
+    try {
+      store(changes);
+    } catch (DefraException failure) {
+      if (failure.code() != ErrorCode.STORAGE_FULL) { // the older progress stays valid
+        throw failure;
+      }
+    }
   }
 
   /** Stores the progress, by which the database tells undelivered writes from now on. */

@@ -61,9 +61,12 @@ final class WithheldRule {
     earlier.putAll(marks.delivered());
     earlier.remove(DeliveryMarks.UNFILTERED);
     for (PeerId peer : destinations.peers().stream().flatMap(Optional::stream).toList()) {
-      new PushProgress(transaction, peer)
-          .delivered(collection.collectionId())
-          .ifPresent(mark -> earlier.merge(mark.filter(), mark.seq(), Math::max));
+      var progress = new PushProgress(transaction, peer);
+      if (!progress.filter(collection.collectionId()).equals(filter)) { // it is not changed yet
+        progress
+            .delivered(collection.collectionId())
+            .ifPresent(mark -> earlier.merge(mark.filter(), mark.seq(), Math::max));
+      }
     }
     if (filter != null) {
       earlier.remove(filter);

@@ -1,5 +1,7 @@
 package io.defradb.replication.job.replicator;
 
+import io.defradb.acp.DocumentAccess.Permission;
+import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
@@ -10,6 +12,7 @@ import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.DocumentSources;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.PeerAccount;
 import io.defradb.replication.gate.digest.ChainHeads;
@@ -22,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -296,15 +300,15 @@ public final class Backlog {
     return times.stream().min(Instant::compareTo).orElse(null);
   }
 
-  /** Returns the documents that each filter does not select. */
+  /** Returns the documents that a filter does not select, or that the peer may not read. */
   public List<PeerAccount.LeftOut> leftOut() {
     List<PeerAccount.LeftOut> all = new ArrayList<>();
-    for (String id : state.filters().keySet()) {
+    for (String id : state.collectionIds()) {
       CollectionVersion collection = transaction.catalog().activeById(id).orElse(null);
-      if (collection != null && state.isFiltered(id)) {
+      if (collection != null && (state.isFiltered(id) || isGuarded(collection))) {
         DocumentSample sample =
             DocumentSample.after(transaction, id, "", LEFT_OUT_SAMPLE)
-                .filter(docId -> !selects(docId, Occasion.CHANGED));
+                .filter(docId -> !selects(docId, Occasion.CHANGED) || isHidden(collection, docId));
         List<String> docIds =
             sample.docIds().stream().limit(AccountEntry.SAMPLES_MAX).map(DocId::text).toList();
         all.add(
@@ -313,5 +317,22 @@ public final class Backlog {
       }
     }
     return all;
+  }
+
+  /** Returns whether the peer gets only the documents that a local policy lets it read. */
+  private boolean isGuarded(CollectionVersion collection) {
+    return collection.policy() != null
+        && !state.isTrusted()
+        && state.reader() != null
+        && !transaction.access().isExternal();
+  }
+
+  private boolean isHidden(CollectionVersion collection, DocId docId) {
+    String did = Objects.requireNonNullElse(state.reader(), "");
+    Principal reader = did.isEmpty() ? Principal.ANONYMOUS : new Principal(did);
+    return peer != null
+        && isGuarded(collection)
+        && !DocumentSources.contains(transaction.local(), peer, collection.collectionId(), docId)
+        && !transaction.access().isAllowed(reader, Permission.READ, collection, docId);
   }
 }
