@@ -5,6 +5,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Fleet;
+import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.FleetStatus;
 import io.defradb.fleet.Invitation;
 import io.defradb.fleet.MemberChange;
@@ -13,6 +14,7 @@ import io.defradb.fleet.Stranding;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /** The fleet operations of a node that cannot be a member of a fleet. */
 record DisabledFleet(String reason) implements Fleet {
@@ -72,6 +74,11 @@ record DisabledFleet(String reason) implements Fleet {
 
   @Override
   public List<Stranding> revoke(String name, boolean keepsCommits, Confirmation confirmation) {
+    throw error();
+  }
+
+  @Override
+  public CompletableFuture<FleetCheck> check(FleetCheck.Request request) {
     throw error();
   }
 

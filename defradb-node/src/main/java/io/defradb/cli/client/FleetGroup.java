@@ -24,6 +24,7 @@ public final class FleetGroup {
         AcknowledgeCommands.ofMember(Terminal::isAttached),
         FleetApplyCommand.command(Terminal::isAttached),
         FleetMemberCommands.change(Terminal::isAttached),
+        FleetCheckCommand.command(),
         FleetInviteCommand.command(Terminal::isAttached),
         FleetMemberCommands.join(),
         new Group(

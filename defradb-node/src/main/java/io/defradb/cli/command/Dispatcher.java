@@ -25,8 +25,8 @@ public final class Dispatcher {
   /**
    * Runs one command line.
    *
-   * @return the exit code: 0, 1 after an error, or {@value BrokenPipeException#EXIT_CODE} if the
-   *     reader of the results closed the pipe
+   * @return the exit code: 0, 1 after an error, that of an {@link ExitStatusException}, or {@value
+   *     BrokenPipeException#EXIT_CODE} if the reader of the results closed the pipe
    */
   public int run(Console console, String... given) {
     try {
@@ -34,6 +34,8 @@ public final class Dispatcher {
       return 0;
     } catch (BrokenPipeException e) {
       return BrokenPipeException.EXIT_CODE;
+    } catch (ExitStatusException e) {
+      return e.code();
     } catch (DefraException e) {
       console.err().println("Error: " + e.getMessage());
     } catch (InvalidPathException e) {

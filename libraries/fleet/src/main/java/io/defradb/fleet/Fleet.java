@@ -4,11 +4,12 @@ import io.defradb.acp.Principal;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * The fleet operations of a node. All methods block and are thread-safe. Except for {@link #status}
- * and {@link #join}, they throw unless the node is a hub or, for {@link #plan} and {@link #apply},
- * belongs to no fleet yet.
+ * The fleet operations of a node. All methods block and are thread-safe. Except for {@link
+ * #status}, {@link #check} and {@link #join}, they throw unless the node is a hub or, for {@link
+ * #plan} and {@link #apply}, belongs to no fleet yet.
  */
 public interface Fleet {
   /** Returns what {@link #apply} would do with the text of a {@code fleet.yaml}. */
@@ -77,6 +78,12 @@ public interface Fleet {
   default void acknowledge(String name, Set<String> ids) {
     throw new UnsupportedOperationException();
   }
+
+  /**
+   * Starts to compare what the members hold: all members on a hub, and only this node on a device.
+   * Throws {@code INVALID_ARGUMENT} if the request names what the fleet lacks.
+   */
+  CompletableFuture<FleetCheck> check(FleetCheck.Request request);
 
   /** Returns the fleet's private key as one line of text. Throws if the key is offline. */
   String exportKey();

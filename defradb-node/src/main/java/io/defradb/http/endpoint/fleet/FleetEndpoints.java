@@ -13,7 +13,11 @@ public final class FleetEndpoints {
   /** Returns the endpoints. */
   public static List<Endpoint> all(Fleet fleet, InstantSource clock) {
     return Stream.of(
-            StatusRoute.all(clock), DescriptionRoutes.all(), MemberRoutes.all(), KeyRoutes.all())
+            StatusRoute.all(clock),
+            CheckRoute.all(),
+            DescriptionRoutes.all(),
+            MemberRoutes.all(),
+            KeyRoutes.all())
         .flatMap(List::stream)
         .<Endpoint>map(route -> new FleetEndpoint(route, fleet))
         .toList();

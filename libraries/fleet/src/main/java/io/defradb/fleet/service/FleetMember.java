@@ -1,7 +1,10 @@
 package io.defradb.fleet.service;
 
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.check.CheckRun;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.hub.Enrolment;
 import io.defradb.fleet.hub.HistoryRecorder;
@@ -241,6 +244,16 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     return unfinishedJoin()
         .map(Joining::status)
         .or(() -> membership.records().state().map(view::read));
+  }
+
+  CompletableFuture<FleetCheck> check(FleetCheck.Request request) {
+    FleetState state = membership.records().require();
+    if (state.description().isEmpty()) {
+      throw new DefraException(
+          ErrorCode.UNAVAILABLE, "this node has not received the fleet's description yet");
+    }
+    return new CheckRun(links, state, view.read(state).members(), flows.connectedHub(), request)
+        .start();
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Fleet;
+import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.FleetStatus;
 import io.defradb.fleet.Invitation;
 import io.defradb.fleet.MemberChange;
@@ -32,6 +33,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -268,6 +270,11 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
   @Override
   public void acknowledge(String name, Set<String> ids) {
     member.acknowledge(requireHub(), name, ids);
+  }
+
+  @Override
+  public CompletableFuture<FleetCheck> check(FleetCheck.Request request) {
+    return member.check(request);
   }
 
   @Override

@@ -41,7 +41,7 @@ record FleetLink(NodeProcess hub, CountingRelay relay, NodeProcess device)
     }
   }
 
-  private static String description(int port, String flows) {
+  static String description(int port, String flows) {
     return """
     name: benchmark
     hubs: [{name: hub, address: "127.0.0.1:%d"}]
