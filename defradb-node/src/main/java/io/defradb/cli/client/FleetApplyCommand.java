@@ -44,6 +44,8 @@ final class FleetApplyCommand {
     JsonNode plan = NodeCall.parse(node.send("POST", "/fleet/plan", Map.of(), yaml));
     String fleet = plan.path("fleet").asText();
     String number = plan.path("number").asText();
+    plan.path("warnings")
+        .forEach(it -> out.println("Warning: " + ControlCharacters.escape(it.asText())));
     if (plan.path("steps").isEmpty()) {
       if (!call.isOn("dry-run")) { // the hub stores which file was applied last
         node.send("POST", "/fleet/apply", Map.of("number", number), yaml);

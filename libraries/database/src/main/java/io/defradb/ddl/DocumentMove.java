@@ -57,6 +57,11 @@ final class DocumentMove {
   /** Rejects documents that cannot move. Reading them makes concurrent changes conflict. */
   void check(Predicate<CollectionVersion> isAllowed) {
     for (CollectionVersion old : replaced.values()) {
+      if (transaction.markers().hasEvicted(old.collectionId())) {
+        throw MovedDocument.immovable(
+            "some are evicted, and would stay behind. Bring them back with `p2p document sync --filter`, or truncate the collection",
+            old);
+      }
       forEach(transaction, old, document -> counts.merge(old.name(), 1L, Long::sum));
       if (!counts.containsKey(old.name())) {
         continue;

@@ -9,21 +9,28 @@ import java.util.List;
  * @param number the number of the description after the changes
  * @param steps a sentence for each change, in order; empty if the file changes nothing
  * @param strandings up to 100 members whose undelivered writes the changes can strand
+ * @param warnings a sentence for each risk of the description, also if the file changes nothing
  */
-public record Plan(String fleet, long number, List<String> steps, List<Stranding> strandings) {
+public record Plan(
+    String fleet,
+    long number,
+    List<String> steps,
+    List<Stranding> strandings,
+    List<String> warnings) {
   /** Copies the lists. */
   public Plan {
     steps = List.copyOf(steps);
     strandings = List.copyOf(strandings);
+    warnings = List.copyOf(warnings);
   }
 
   /** Creates a plan that strands nothing. */
   public Plan(String fleet, long number, List<String> steps) {
-    this(fleet, number, steps, List.of());
+    this(fleet, number, steps, List.of(), List.of());
   }
 
   /** Returns the same plan with what it strands. */
   public Plan with(List<Stranding> found) {
-    return new Plan(fleet, number, steps, found);
+    return new Plan(fleet, number, steps, found, warnings);
   }
 }

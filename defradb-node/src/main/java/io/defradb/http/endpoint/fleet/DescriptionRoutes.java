@@ -14,7 +14,8 @@ final class DescriptionRoutes {
   private static final String PLAN =
       """
       {"type":"object","properties":{"fleet":{"type":"string"},"number":{"type":"integer"},
-      "steps":{"type":"array","items":{"type":"string"}},\
+      "steps":{"type":"array","items":{"type":"string"}},
+      "warnings":{"type":"array","items":{"type":"string"}},\
       """
           + StrandingJson.STRANDINGS
           + "}}";
@@ -62,6 +63,8 @@ final class DescriptionRoutes {
     var json = new JsonWriter().beginObject().name("fleet").string(plan.fleet());
     json.name("number").number(plan.number()).name("steps").beginArray();
     plan.steps().forEach(json::string);
+    json.endArray().name("warnings").beginArray();
+    plan.warnings().forEach(json::string);
     return StrandingJson.finish(json.endArray(), plan.strandings());
   }
 }

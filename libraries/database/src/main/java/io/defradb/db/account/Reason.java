@@ -63,7 +63,23 @@ public enum Reason {
       "A member was revoked before it had delivered these changes. Only its folder has them: export them there before you delete it."),
   REPLACED_DEVICE(
       State.LOST,
-      "These writes have lost against the history of the device that this one replaces. Write the values again, here or at a hub.");
+      "These writes have lost against the history of the device that this one replaces. Write the values again, here or at a hub."),
+  KEEPER_LOST(
+      State.LOST,
+      "This node has evicted the documents, and no remaining keeper has their last state. Restore a"
+          + " newer backup of a keeper, or take them from Kafka or an export."),
+  KEEPER_UNREACHABLE(
+      State.WITHHELD,
+      "This node has evicted the documents, and the keepers that respond lack their last state."
+          + " Start the other keepers. Revoke a dead hub, or remove a dead keeper from the policy."),
+  KEEPER_UNVERIFIED(
+      State.LOST,
+      "This node has evicted the documents, and their markers have expired. The keepers have lost"
+          + " later documents, so they may lack these, too. Look for them on a keeper."),
+  COUNTER_INEXACT(
+      State.LOST,
+      "Counters of the documents may lack increments. Their history was cut, and the nodes could"
+          + " not compare their increments. Check the totals, and add what is missing.");
 
   private final State state;
   private final String remedy;

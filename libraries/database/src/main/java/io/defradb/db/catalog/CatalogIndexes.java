@@ -15,12 +15,14 @@ import java.util.function.Consumer;
  * Builds and drops the index entries that the catalog changes of one transaction require.
  *
  * @param beforeUniqueIndex throws if a collection cannot get a unique index
+ * @param beforeKey throws if a collection cannot get a key
  */
 record CatalogIndexes(
     Overlay overlay,
     PendingCatalog pending,
     IndexBuilder indexes,
-    Consumer<CollectionVersion> beforeUniqueIndex) {
+    Consumer<CollectionVersion> beforeUniqueIndex,
+    Consumer<CollectionVersion> beforeKey) {
   /**
    * Builds the missing indexes of a version that becomes active, because writes update only those
    * of the active version. New indexes do not reuse an ID of the previous version, which still

@@ -47,6 +47,7 @@ public final class TransactionCatalog implements Catalog {
    * @param generations never returns a number twice, even if the first use was never committed
    * @param onRemoved receives the ID of one version of each removed collection
    * @param beforeUniqueIndex throws if a collection cannot get a unique index
+   * @param beforeKey throws if a collection cannot get a key
    */
   public TransactionCatalog(
       Overlay overlay,
@@ -54,10 +55,11 @@ public final class TransactionCatalog implements Catalog {
       IndexBuilder indexes,
       LongSupplier generations,
       Consumer<String> onRemoved,
-      Consumer<CollectionVersion> beforeUniqueIndex) {
+      Consumer<CollectionVersion> beforeUniqueIndex,
+      Consumer<CollectionVersion> beforeKey) {
     this.overlay = overlay;
     this.pending = new PendingCatalog(overlay, state, generations);
-    this.indexes = new CatalogIndexes(overlay, pending, indexes, beforeUniqueIndex);
+    this.indexes = new CatalogIndexes(overlay, pending, indexes, beforeUniqueIndex, beforeKey);
     this.onRemoved = onRemoved;
   }
 
@@ -187,6 +189,9 @@ public final class TransactionCatalog implements Catalog {
       identity.check(active);
       SharedFieldPolicies.check(active);
       boolean isIndexed = former.hasKey() && before.activeById().containsKey(collectionId);
+      if (identity.hasKey() && !former.hasKey() && before.shortIds().containsKey(collectionId)) {
+        indexes.beforeKey().accept(active);
+      }
       if (identity.hasKey() && !isIndexed) {
         indexes.buildKeys(active);
       }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * @param epochSecond the time of the eviction
  * @param isPermanent whether the marker never expires
  * @param isDelivered whether Kafka had the document
+ * @param custody whether a keeper still has it
  */
 public record Eviction(
     State state,
@@ -25,7 +26,29 @@ public record Eviction(
     long seq,
     long epochSecond,
     boolean isPermanent,
-    boolean isDelivered) {
+    boolean isDelivered,
+    Custody custody) {
+  /** What is known about the keepers' copies. The ordinals are stored. */
+  public enum Custody {
+    KEPT,
+    /** The keepers that have responded lack the heads, and others have not responded. */
+    UNCONFIRMED,
+    /** No remaining keeper has the heads. */
+    LOST
+  }
+
+  /** Creates the marker of a document that a keeper has. */
+  public Eviction(
+      State state,
+      List<Cid> heads,
+      List<Cid> ancestors,
+      long seq,
+      long epochSecond,
+      boolean isPermanent,
+      boolean isDelivered) {
+    this(state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, Custody.KEPT);
+  }
+
   /** The ordinals are stored. */
   public enum State {
     EVICTED,
@@ -43,26 +66,37 @@ public record Eviction(
   }
 
   public Eviction withState(State next) {
-    return new Eviction(next, heads, ancestors, seq, epochSecond, isPermanent, isDelivered);
+    return new Eviction(
+        next, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, custody);
+  }
+
+  public Eviction with(Custody next) {
+    return new Eviction(state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, next);
+  }
+
+  /** Returns whether the loss of the document is in the account. */
+  public boolean isLost() {
+    return custody == Custody.LOST;
   }
 
   /** Adds commits that are below the heads. */
   public Eviction withAncestors(Collection<Cid> more) {
     List<Cid> all =
         Stream.concat(more.stream(), ancestors.stream()).distinct().limit(ANCESTORS_MAX).toList();
-    return new Eviction(state, heads, all, seq, epochSecond, isPermanent, isDelivered);
+    return new Eviction(state, heads, all, seq, epochSecond, isPermanent, isDelivered, custody);
   }
 
   byte[] encode() {
-    return new ByteSink()
-        .octet(state.ordinal())
-        .cids(heads)
-        .cids(ancestors)
-        .varint(seq)
-        .varint(epochSecond)
-        .bool(isPermanent)
-        .bool(isDelivered)
-        .toBytes();
+    var out =
+        new ByteSink()
+            .octet(state.ordinal())
+            .cids(heads)
+            .cids(ancestors)
+            .varint(seq)
+            .varint(epochSecond)
+            .bool(isPermanent)
+            .bool(isDelivered);
+    return (custody == Custody.KEPT ? out : out.octet(custody.ordinal())).toBytes();
   }
 
   /** Decodes a stored marker. Throws CORRUPT. */
@@ -75,6 +109,7 @@ public record Eviction(
         in.varint(),
         in.varint(),
         in.bool(),
-        in.bool());
+        in.bool(),
+        in.isAtEnd() ? Custody.KEPT : in.oneOf(Custody.values()));
   }
 }

@@ -6,8 +6,11 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.db.log.Origin;
 import io.defradb.db.summary.DocumentSummary;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
@@ -117,6 +120,7 @@ final class MergeTransactions {
   private MergeOutcome mergeSummary(
       MergeRequest request, DocumentSummary summary, SenderRights rights) {
     String peerId = request.peerId();
+    DocId docId = Objects.requireNonNull(request.docId());
     try (Transaction transaction = database.begin(new Origin.Remote(peerId))) {
       CollectionVersion collection =
           MergeQueue.collection(transaction.catalog(), request.collectionId());
@@ -125,13 +129,15 @@ final class MergeTransactions {
               .merger()
               .mergeSummary(
                   collection,
-                  Objects.requireNonNull(request.docId()),
+                  docId,
                   summary,
                   request.fetched(),
                   admissions
                       .begin(transaction, peerId, rejections)
                       .admit(request, collection, rights),
-                  () -> {});
+                  () ->
+                      new AccountStore(transaction)
+                          .add(Reason.COUNTER_INEXACT, collection.name(), List.of(docId)));
       rights.requireComplete();
       if (outcome instanceof MergeOutcome.Applied) {
         transaction.commit();

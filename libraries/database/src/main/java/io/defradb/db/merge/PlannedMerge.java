@@ -157,7 +157,7 @@ final class PlannedMerge {
                 docId, any -> new MergedDocument(context, target, commit.collection(), docId));
         boolean isLast = commit.cid().equals(last.get(docId));
         switch (document.apply(commit.cid(), commit.block(), isLast)) {
-          case CREATE -> noteGeneration(commit.collection(), document);
+          case CREATE -> noteGeneration(local, commit.collection(), document);
           case DELETE ->
               DeletedWrites.record(
                   reader,
@@ -191,7 +191,8 @@ final class PlannedMerge {
    * Records the generation of a business key, which is derived from the first content of its
    * document.
    */
-  private void noteGeneration(CollectionVersion collection, MergedDocument document) {
+  static void noteGeneration(
+      LocalState local, CollectionVersion collection, MergedDocument document) {
     if (collection.field("generation").isEmpty()) {
       return;
     }

@@ -166,7 +166,7 @@ public final class StoreMerger implements BlockMerger {
     if (select(collection.collectionId(), docId).isErased()) {
       return new MergeOutcome.Applied(0, List.of(), List.of());
     }
-    return new SummaryMerge(this, reader, context, target, collection, docId, summary)
+    return new SummaryMerge(this, reader, local, context, target, collection, docId, summary)
         .run(fetched.keySet(), admission, onInexact);
   }
 

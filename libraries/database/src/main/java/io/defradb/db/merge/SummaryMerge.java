@@ -9,6 +9,7 @@ import io.defradb.dag.SealedBlocks;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitAdmission;
 import io.defradb.db.CommitReader;
+import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.DeltaCipher;
@@ -62,6 +63,7 @@ final class SummaryMerge {
 
   private final BlockMerger merger;
   private final CommitReader reader;
+  private final LocalState local;
   private final MergeContext context;
   private final MergeSource source;
   private final ApplyContext target;
@@ -76,6 +78,7 @@ final class SummaryMerge {
   SummaryMerge(
       BlockMerger merger,
       CommitReader reader,
+      LocalState local,
       MergeContext context,
       ApplyContext target,
       CollectionVersion collection,
@@ -83,6 +86,7 @@ final class SummaryMerge {
       DocumentSummary summary) {
     this.merger = merger;
     this.reader = reader;
+    this.local = local;
     this.context = context;
     this.source = context.source();
     this.target = target;
@@ -383,8 +387,15 @@ final class SummaryMerge {
     for (int i = 0; i < commits.size(); i++) {
       PlannedCommit commit = commits.get(i);
       boolean isFinal = i >= updates - 1;
-      document.applySummarized(
-          commit.cid(), commit.block(), isConcurrent, () -> isFinal ? setTotals(sums) : List.of());
+      LogEntry.Op op =
+          document.applySummarized(
+              commit.cid(),
+              commit.block(),
+              isConcurrent,
+              () -> isFinal ? setTotals(sums) : List.of());
+      if (op == LogEntry.Op.CREATE) {
+        PlannedMerge.noteGeneration(local, collection, document);
+      }
     }
   }
 

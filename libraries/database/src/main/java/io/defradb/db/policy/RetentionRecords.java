@@ -9,10 +9,11 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class RetentionRecords {
   private static final char POLICY = 'p';
   private static final char KEEPERS = 'k';
-  private static final char ALARM = 'a';
+  private static final char VOID = 'a';
+  private static final char AWAITED = 'n';
   private static final char KEEPER_MARK = 'c';
   private static final int KEEPERS_MAX = 32;
 
@@ -36,7 +38,9 @@ public final class RetentionRecords {
     /** The time, in epoch seconds, up to which documents were evicted that have no marker. */
     UNMARKED_UNTIL('U'),
     /** The time of the last truncation, in epoch seconds. */
-    TRUNCATED_AT('T');
+    TRUNCATED_AT('T'),
+    /** The number of markers whose documents no keeper had at the last audit. */
+    MISSING_DOCUMENTS('L');
 
     private final char tag;
 
@@ -62,19 +66,68 @@ public final class RetentionRecords {
     return read(POLICY).map(RetentionPolicy::read).orElse(null);
   }
 
-  /** Replaces the policy, and ends the alarm; {@code null} removes the policy. */
+  /** Replaces the policy; {@code null} removes it. Its keepers join those of earlier policies. */
   public void setPolicy(@Nullable RetentionPolicy policy) {
-    local.delete(Space.RETENTION, key(ALARM));
     if (policy == null) {
       local.delete(Space.RETENTION, key(POLICY));
       return;
     }
+    voidUnlessKept(currentKeepers(), policy.keepers());
     local.put(Space.RETENTION, key(POLICY), policy.encode());
-    Set<String> all = new LinkedHashSet<>(policy.keepers());
-    all.addAll(keepers());
-    var out = new ByteSink().varint(Math.min(all.size(), KEEPERS_MAX));
-    all.stream().limit(KEEPERS_MAX).forEach(out::text);
+    putKeepers(Stream.concat(policy.keepers().stream(), keepers().stream()).toList());
+  }
+
+  /**
+   * Replaces all keepers, also those of earlier policies.
+   *
+   * @param awaited why no keeper's confirmation is enough yet; empty if nothing is awaited
+   */
+  public void replaceKeepers(List<String> keepers, String awaited) {
+    voidUnlessKept(keepers(), keepers);
+    putKeepers(keepers);
+    if (awaited.isEmpty()) {
+      local.delete(Space.RETENTION, key(AWAITED));
+    } else {
+      local.put(Space.RETENTION, key(AWAITED), new ByteSink().text(awaited).toBytes());
+    }
+  }
+
+  private void putKeepers(List<String> keepers) {
+    Set<String> ids = new HashSet<>();
+    List<String> all =
+        keepers.stream().filter(it -> ids.add(peerId(it))).limit(KEEPERS_MAX).toList();
+    var out = new ByteSink().varint(all.size());
+    all.forEach(out::text);
     local.put(Space.RETENTION, key(KEEPERS), out.toBytes());
+  }
+
+  private void voidUnlessKept(List<String> before, List<String> after) {
+    List<String> kept = after.stream().map(RetentionRecords::peerId).toList();
+    if (!before.stream().map(RetentionRecords::peerId).allMatch(kept::contains)) {
+      voidConfirmations("a keeper was removed");
+    }
+  }
+
+  private static String peerId(String keeper) {
+    return keeper.substring(keeper.lastIndexOf('/') + 1);
+  }
+
+  /** Returns whether a policy or a fleet has ever named the keepers, even if none is left. */
+  public boolean hasHadKeepers() {
+    return read(KEEPERS).isPresent();
+  }
+
+  /** Returns the keepers of the policy, or without a policy those of the earlier ones. */
+  public List<String> currentKeepers() {
+    RetentionPolicy policy = policy();
+    return policy == null ? keepers() : policy.keepers();
+  }
+
+  /**
+   * Returns why nothing is confirmed before a further keeper is named; empty if none is awaited.
+   */
+  public String awaitedKeeper() {
+    return read(AWAITED).map(ByteSource::text).orElse("");
   }
 
   /**
@@ -85,13 +138,26 @@ public final class RetentionRecords {
     return read(KEEPERS).map(in -> in.list(ByteSource::text)).orElse(List.of());
   }
 
-  /** Returns why removed documents may be lost; empty if nothing is known. */
-  public String alarm() {
-    return read(ALARM).map(ByteSource::text).orElse("");
+  /** Records that the keepers must confirm the evicted documents again. */
+  public void voidConfirmations(String cause) {
+    local.put(
+        Space.RETENTION, key(VOID), new ByteSink().text(cause).varint(voidCount() + 1).toBytes());
   }
 
-  public void setAlarm(String text) {
-    local.put(Space.RETENTION, key(ALARM), new ByteSink().text(text).toBytes());
+  /** Returns how often the confirmations have become void since the last audit. */
+  public long voidCount() {
+    return read(VOID)
+        .map(
+            in -> {
+              in.text();
+              return in.isAtEnd() ? 1 : in.varint(); // release 1eb69326 stores only the cause
+            })
+        .orElse(0L);
+  }
+
+  /** Records that all evicted documents were examined. */
+  public void endVoid() {
+    local.delete(Space.RETENTION, key(VOID));
   }
 
   /** Returns whether this node has confirmed documents to another node. */

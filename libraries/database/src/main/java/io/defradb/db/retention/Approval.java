@@ -1,8 +1,11 @@
 package io.defradb.db.retention;
 
+import io.defradb.acp.Principal;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Deliveries;
+import io.defradb.db.identity.DeclaredKey;
+import io.defradb.db.identity.Generations;
 import io.defradb.db.keeper.Claim;
 import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.keeper.Confirmation.Progress;
@@ -14,15 +17,19 @@ import io.defradb.db.merge.DeferredFields;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PendingCommitStore;
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.retention.Candidate.Confirmed;
 import io.defradb.db.retention.Candidate.Outcome;
 import io.defradb.db.retention.Candidate.Waiting;
+import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +58,7 @@ final class Approval {
         selection.rule == Rule.DROP || selection.candidates.isEmpty()
             ? List.of()
             : context.holds(transaction, collection);
+    String awaited = new RetentionRecords(transaction, collection).awaitedKeeper();
     var deferred = new DeferredFields(local);
     int shortId = transaction.catalog().shortId(collection.collectionId());
     boolean areKeysAwaited =
@@ -67,10 +75,50 @@ final class Approval {
                   candidate,
                   transaction.markers().of(collection.collectionId(), candidate.docId),
                   holds);
+      if (candidate.outcome == null && !awaited.isEmpty()) {
+        candidate.outcome = new Waiting(awaited, true);
+      } else if (!(candidate.outcome instanceof Waiting)
+          && isFoundOnlyByIndex(transaction, candidate)) {
+        candidate.outcome =
+            new Waiting(
+                "their DocIDs are not derived from their keys, so a later write of such a key would create a second document. Choose write-once if none is written again",
+                false);
+      }
       if (candidate.outcome == null) {
         asked.add(candidate);
       }
     }
+  }
+
+  /** Returns whether a write of a document's key would not meet its marker. */
+  private boolean isFoundOnlyByIndex(Transaction transaction, Candidate candidate) {
+    CollectionVersion collection = selection.collection;
+    if (candidate.isCut
+        || selection.rule == Rule.DROP
+        || !collection.identity().hasKey()
+        || !policy.isConfirmed()
+        || policy.options().contains(RetentionPolicy.Option.WRITE_ONCE)) {
+      return false;
+    }
+    return transaction
+        .documents(Principal.NODE)
+        .get(collection, candidate.docId, false)
+        .filter(
+            document -> {
+              Function<String, Value> values = name -> document.value(collection.indexOf(name));
+              Map<String, Value> key = DeclaredKey.of(collection, values);
+              long generation =
+                  Generations.areCounted(collection)
+                          && values.apply(DocumentIdentity.GENERATION) instanceof Value.Int number
+                      ? number.value()
+                      : 0;
+              return key.values().stream().noneMatch(Value::isNull)
+                  && !candidate.docId.equals(
+                      generation == 0
+                          ? DeclaredKey.docId(collection, key)
+                          : Generations.docId(collection, key, generation));
+            })
+        .isPresent();
   }
 
   private @Nullable Outcome decideLocally(

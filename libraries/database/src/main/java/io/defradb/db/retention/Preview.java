@@ -56,8 +56,9 @@ final class Preview {
     policy.findMismatch(collection).ifPresentOrElse(problems::add, () -> countAll(size));
     try (Transaction afterProbe = context.database().begin(true)) {
       var records = new RetentionRecords(afterProbe, collection);
-      if (!records.alarm().isEmpty()) {
-        problems.add(0, records.alarm());
+      problems.addAll(0, EvictionAudit.findings(afterProbe, collection));
+      if (!records.awaitedKeeper().isEmpty()) {
+        problems.add(records.awaitedKeeper());
       }
       return new RetentionStatus(
           collection.name(),

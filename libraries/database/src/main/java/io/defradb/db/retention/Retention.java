@@ -7,17 +7,22 @@ import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.keeper.Keeper;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.Eviction;
+import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.order.OrderMaintainer;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.removal.Garbage;
 import io.defradb.db.txn.StoreDatabase;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -116,6 +121,62 @@ public final class Retention {
         });
     isIdle = false;
     wake.run();
+    context.peers().audit();
+  }
+
+  /** Returns whether a collection has or had a policy with keepers. */
+  public boolean hasKeepers(String collection) {
+    try (Transaction transaction = context.database().begin(true)) {
+      return transaction
+          .catalog()
+          .activeByName(collection)
+          .filter(version -> new RetentionRecords(transaction, version).hasHadKeepers())
+          .isPresent();
+    }
+  }
+
+  /**
+   * Replaces the keepers of a collection, also those of earlier policies, as a fleet does when its
+   * hubs change. Set a policy with them afterwards.
+   *
+   * @param awaited why nothing may be removed yet although they confirm it; empty = no such reason
+   */
+  public void replaceKeepers(String collection, List<String> keepers, String awaited) {
+    ConflictRetry.OWN.commit(
+        context.database(),
+        transaction ->
+            transaction
+                .catalog()
+                .activeByName(collection)
+                .map(version -> new RetentionRecords(transaction, version))
+                .ifPresent(records -> records.replaceKeepers(keepers, awaited)));
+    context.peers().audit();
+  }
+
+  /**
+   * Deletes the markers of the lost ones among some documents, and returns these. An older state of
+   * such a document can then return, and its key can be written again.
+   */
+  public List<DocId> releaseLost(CollectionVersion collection, List<DocId> docIds) {
+    return context
+        .database()
+        .remove(
+            removal -> {
+              List<DocId> released = new ArrayList<>();
+              for (DocId docId : docIds) {
+                DocumentMarkers markers =
+                    removal.transaction().markers().of(collection.collectionId(), docId);
+                Eviction marker = markers.eviction();
+                if (marker != null
+                    && marker.isLost()
+                    && marker.state() != Eviction.State.CLEARING) {
+                  markers.delete(MarkerIndex.EVICTION);
+                  removal.noteDigestChange();
+                  released.add(docId);
+                }
+              }
+              return released;
+            });
   }
 
   private void validate(

@@ -64,4 +64,7 @@ public interface RetentionPeers {
 
   /** Deletes what replication has stored about documents that are removed. */
   default void forget(Transaction transaction, CollectionVersion collection, List<DocId> docIds) {}
+
+  /** Requests the {@link EvictionAudit}s that are due. Does not block. */
+  default void audit() {}
 }

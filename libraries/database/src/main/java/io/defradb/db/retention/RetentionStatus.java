@@ -12,8 +12,8 @@ import java.util.Map;
  * @param ready what is confirmed, and goes next
  * @param waiting what the rules select and cannot go yet, by the reason
  * @param isComplete false if the figures cover only the oldest part of a large collection
- * @param problems keepers that cannot confirm, a policy that no longer fits, and the alarm after a
- *     keeper has lost data
+ * @param problems keepers that cannot confirm, a policy that no longer fits, and the entries of the
+ *     account about evicted documents that no keeper has
  */
 public record RetentionStatus(
     String collection,

@@ -9,7 +9,9 @@ import io.defradb.schema.CollectionVersion;
  * The state of a collection's retention that is known without a scan and without the keepers.
  *
  * @param fullCause why writes are rejected; empty if they are accepted
- * @param alarm why removed documents may be lost; empty if nothing is known
+ * @param alarm the entries of the account about evicted documents that no keeper has; empty if
+ *     there are none
+ * @param awaitedKeeper why nothing is removed until a further keeper is named; may be empty
  */
 public record RetentionSummary(
     String collection,
@@ -17,7 +19,8 @@ public record RetentionSummary(
     long cutCommits,
     long droppedDocuments,
     String fullCause,
-    String alarm) {
+    String alarm,
+    String awaitedKeeper) {
   static RetentionSummary read(
       RetentionContext context, Transaction transaction, CollectionVersion collection) {
     var records = new RetentionRecords(transaction, collection);
@@ -27,6 +30,7 @@ public record RetentionSummary(
         records.get(Figure.CUT_COMMITS),
         records.get(Figure.DROPPED_DOCUMENTS),
         context.database().sizeLimits().cause(collection.collectionId()),
-        records.alarm());
+        String.join(" ", EvictionAudit.findings(transaction, collection)),
+        records.awaitedKeeper());
   }
 }

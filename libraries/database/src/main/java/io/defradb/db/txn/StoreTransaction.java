@@ -91,7 +91,8 @@ final class StoreTransaction implements Transaction {
             new IndexBuilder(database.settings().indexes()),
             database::nextGeneration,
             versionId -> noteSchema(versionId, LogEntry.Op.DELETE),
-            collection -> UniqueIndexRule.require(this, collection));
+            collection -> UniqueIndexRule.require(this, collection),
+            collection -> UniqueIndexRule.requireForKey(this, collection));
     this.reader =
         new StoreCommits(overlay, catalog, commits, database.blockCache(), database.lastSeq());
     this.accessStore = database.accessStore(overlay);

@@ -29,4 +29,9 @@ public record Layout(
     retention = List.copyOf(retention);
     peers = List.copyOf(peers);
   }
+
+  /** Returns the same layout with other retention rules. */
+  public Layout withRetention(List<RetentionRule> rules) {
+    return new Layout(name, hubs, groups, roles, flows, rules, peers, signsWholeCommits);
+  }
 }

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param labels the accepted values of each label; empty = all members of the role
  * @param filter {@code null} = none
- * @param settings the other fields of {@link PolicyJson}
+ * @param settings the other fields of {@link PolicyJson}, and the mark of {@link #needsTwoHubs}
  */
 public record RetentionRule(
     String role,
@@ -24,10 +24,61 @@ public record RetentionRule(
     String collection,
     @Nullable FilterTemplate filter,
     Map<String, String> settings) {
+  private static final String CONFIRMATIONS = "confirmations";
+
+  /** Marks a number of confirmations that is only for the members of release 1eb69326. */
+  private static final String TWO_HUBS = "twoHubs";
+
+  private static final int HUBS_NEEDED = 2;
+
   /** Copies the maps. */
   public RetentionRule {
     labels = Collections.unmodifiableMap(new TreeMap<>(labels));
     settings = Collections.unmodifiableMap(new TreeMap<>(settings));
+  }
+
+  /**
+   * Returns the rule with the default of new descriptions, unless it has a number of confirmations.
+   *
+   * @param hubsMin the number of hubs in the smallest group
+   */
+  public RetentionRule withTwoHubs(int hubsMin) {
+    if (!needsOneHubByDefault()) {
+      return this;
+    }
+    Map<String, String> more = new TreeMap<>(settings);
+    more.put(CONFIRMATIONS, Integer.toString(Math.min(HUBS_NEEDED, hubsMin)));
+    more.put(TWO_HUBS, "true");
+    return new RetentionRule(role, labels, collection, filter, more);
+  }
+
+  /** Returns whether two hubs must confirm, unless a member's group lists only one. */
+  public boolean needsTwoHubs() {
+    return settings.containsKey(TWO_HUBS);
+  }
+
+  /** Returns whether the rule has the default of release 1eb69326. */
+  public boolean needsOneHubByDefault() {
+    return !role.equals(Hub.ROLE) && !settings.containsKey(CONFIRMATIONS);
+  }
+
+  /** Returns whether a member must wait for a further hub of its group. */
+  public boolean awaitsHub(int joined, int listed) {
+    return needsTwoHubs() && joined < Math.min(HUBS_NEEDED, listed);
+  }
+
+  /** Returns the number of keepers that the rule needs at least. */
+  public int keepersMin() {
+    return Integer.parseInt(statedSettings().getOrDefault(CONFIRMATIONS, "1").strip());
+  }
+
+  /** Returns the settings that the file has. */
+  public Map<String, String> statedSettings() {
+    Map<String, String> stated = new TreeMap<>(settings);
+    if (stated.remove(TWO_HUBS) != null) {
+      stated.remove(CONFIRMATIONS);
+    }
+    return stated;
   }
 
   boolean selects(String memberRole, Map<String, String> memberLabels) {
@@ -51,9 +102,9 @@ public record RetentionRule(
   private RetentionPolicy policy(String conditions, List<String> keepers) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     if (!keepers.isEmpty()) {
-      json.put("confirmations", 1); // a device is linked to one hub at a time
+      json.put(CONFIRMATIONS, needsTwoHubs() ? Math.min(HUBS_NEEDED, keepers.size()) : 1);
     }
-    settings.forEach(json::put);
+    statedSettings().forEach(json::put);
     return PolicyJson.read(json, conditions, keepers);
   }
 }

@@ -126,12 +126,12 @@ final class LayoutSteps {
   }
 
   private static String settings(RetentionRule rule) {
-    return rule.settings().entrySet().stream()
+    return rule.statedSettings().entrySet().stream()
             .map(it -> it.getKey() + " " + it.getValue())
             .collect(Collectors.joining(", "))
         + (rule.filter() == null
             ? ""
-            : (rule.settings().isEmpty() ? "" : ", ") + "where " + rule.filter().source());
+            : (rule.statedSettings().isEmpty() ? "" : ", ") + "where " + rule.filter().source());
   }
 
   /** Returns the rules that both layouts have, in the order of the first. */

@@ -17,6 +17,7 @@ import io.defradb.fleet.description.Definitions;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.FilterTemplate;
 import io.defradb.fleet.description.Flow;
+import io.defradb.fleet.description.Layout;
 import io.defradb.fleet.description.NamedPolicy;
 import io.defradb.fleet.description.RetentionRule;
 import io.defradb.fleet.yaml.FleetFile;
@@ -71,6 +72,10 @@ public record Rollout(Database database) {
           ErrorCode.INVALID_ARGUMENT,
           "the fleet " + current.name() + " cannot be renamed to " + name);
     }
+    var retention =
+        new RetentionChanges(current == null ? List.of() : current.layout().retention());
+    Layout layout = retention.withDefaults(file.layout());
+    List<String> warnings = RetentionChanges.warnings(layout);
     Definitions before = current == null ? Definitions.NONE : current.definitions();
     try (Transaction transaction = database.begin(false)) {
       Catalog catalog = transaction.catalog();
@@ -84,6 +89,7 @@ public record Rollout(Database database) {
               policies,
               file.views(),
               PolicyIds.lastNumber(before, policies));
+      retention.requireNoNewKey(before, after);
       List<String> steps = new ArrayList<>();
       if (current == null) {
         steps.add(
@@ -94,15 +100,15 @@ public record Rollout(Database database) {
                 + ".");
       }
       steps.addAll(DefinitionSteps.between(before, adopted, after));
-      steps.addAll(LayoutSteps.between(current == null ? null : current.layout(), file.layout()));
+      steps.addAll(LayoutSteps.between(current == null ? null : current.layout(), layout));
       if (current != null && steps.isEmpty()) {
-        return new Prepared(new Plan(name, current.number(), steps), current);
+        return new Prepared(new Plan(name, current.number(), steps, List.of(), warnings), current);
       }
       long number = current == null ? 1 : current.number() + 1;
-      Description next = Description.decode(new Description(number, file.layout(), after).encode());
+      Description next = Description.decode(new Description(number, layout, after).encode());
       tryOnNewMember(next);
       steps.addAll(install(database, transaction, next, caller).notes());
-      return new Prepared(new Plan(name, number, steps), next);
+      return new Prepared(new Plan(name, number, steps, List.of(), warnings), next);
     }
   }
 
@@ -182,8 +188,7 @@ public record Rollout(Database database) {
     if (rule.filter() != null) {
       checkFilter(catalog, rule.collection(), rule.filter());
     }
-    int keepers = Integer.parseInt(rule.settings().getOrDefault("confirmations", "1").strip());
-    rule.sample(keepers)
+    rule.sample(rule.keepersMin())
         .findMismatch(catalog.requireByName(rule.collection()))
         .ifPresent(
             reason -> {

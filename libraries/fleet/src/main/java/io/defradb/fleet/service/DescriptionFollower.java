@@ -101,7 +101,7 @@ final class DescriptionFollower {
     if (description != null
         && (isRetryDue
             || !description.fingerprint().equals(attempted)
-            || hasOtherRetention(state, description.value()))) {
+            || hasOtherRetention(state))) {
       attempted = description.fingerprint();
       attempt(description.value(), state);
     }
@@ -112,10 +112,9 @@ final class DescriptionFollower {
   }
 
   /** Returns whether the keepers have changed, or the role and labels that select the rules. */
-  private boolean hasOtherRetention(FleetState state, Description description) {
+  private boolean hasOtherRetention(FleetState state) {
     FleetState before = followed;
     return before != null
-        && !description.layout().retention().isEmpty()
         && !(before.charter().hubs().equals(state.charter().hubs())
             && before.member().equals(state.member()));
   }

@@ -5,6 +5,7 @@ import io.defradb.db.retention.Retention;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Description;
+import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.RetentionRule;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.signed.Member;
@@ -16,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sets the retention policies that the description has for this member, and removes those of
@@ -32,6 +35,8 @@ record MemberRetention(Retention retention, FleetStore store) {
    * collection is left without a policy, the other rules are applied, and the error is thrown.
    */
   void apply(FleetState state, Member self, Description description) {
+    List<String> keepers =
+        FlowPlans.hubsOfGroup(state, self).stream().map(MemberRetention::keeper).toList();
     Map<String, RetentionRule> rules = new TreeMap<>();
     description
         .retention(self.role(), self.labels())
@@ -41,12 +46,18 @@ record MemberRetention(Retention retention, FleetStore store) {
       setManaged(
           managed); // first, so that a crash leaves no policy that a later description misses
     }
-    if (managed.isEmpty()) {
-      return;
-    }
-    List<String> keepers =
-        FlowPlans.hubsOfGroup(state, self).stream().map(MemberRetention::keeper).toList();
     Map<String, RetentionPolicy> current = retention.policies();
+    for (String collection : description.collections()) {
+      // What an earlier rule has evicted stays with the hubs, too.
+      if (rules.containsKey(collection)
+          || (retention.hasKeepers(collection)
+              && (managed.contains(collection) || !current.containsKey(collection)))) {
+        retention.replaceKeepers(
+            collection,
+            keepers,
+            awaited(rules.get(collection), keepers.size(), state, self, description));
+      }
+    }
     List<String> errors = new ArrayList<>();
     for (String collection : managed) {
       RetentionRule rule = rules.get(collection);
@@ -57,7 +68,7 @@ record MemberRetention(Retention retention, FleetStore store) {
         }
         RetentionPolicy policy =
             rule == null ? null : rule.policy(self.name(), self.labels(), keepers);
-        if (!Objects.equals(policy, current.get(collection))) { // setting it would end an alarm
+        if (!Objects.equals(policy, current.get(collection))) {
           retention.set(collection, policy);
         }
       } catch (DefraException failure) {
@@ -73,6 +84,28 @@ record MemberRetention(Retention retention, FleetStore store) {
     if (!errors.isEmpty()) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, String.join("; ", errors));
     }
+  }
+
+  /** Returns why a rule removes nothing yet; empty if enough hubs have joined. */
+  private static String awaited(
+      @Nullable RetentionRule rule,
+      int joined,
+      FleetState state,
+      Member self,
+      Description description) {
+    List<String> listed =
+        description.hubs().stream()
+            .filter(hub -> state.group(self).equals(Optional.of(hub.group())))
+            .map(Hub::name)
+            .toList();
+    if (rule == null || !rule.awaitsHub(joined, listed.size())) {
+      return "";
+    }
+    List<String> absent = new ArrayList<>(listed);
+    state.charter().hubs().forEach(hub -> absent.remove(hub.name()));
+    return "nothing is evicted or cut until a second hub confirms it. Let "
+        + String.join(" or ", absent)
+        + " join, remove it from `hubs`, or set `confirmations: 1`";
   }
 
   private static String keeper(PeerAddresses hub) {

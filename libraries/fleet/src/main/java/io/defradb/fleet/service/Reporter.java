@@ -28,7 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,15 +84,20 @@ final class Reporter {
     List<String> problems = new ArrayList<>(ownProblems(state));
     tasks.poll();
     tasks.problem().ifPresent(problems::add);
+    List<String> waiting = new ArrayList<>();
     for (RetentionSummary summary : links.retention().summaries()) {
-      Stream.of(summary.fullCause(), summary.alarm())
-          .filter(problem -> !problem.isEmpty())
-          .forEach(problem -> problems.add(summary.collection() + ": " + problem));
+      if (!summary.fullCause().isEmpty()) {
+        problems.add(summary.collection() + ": " + summary.fullCause());
+      }
+      if (!summary.awaitedKeeper().isEmpty()) {
+        waiting.add(summary.collection() + ": " + summary.awaitedKeeper());
+      }
     }
     problems.addAll(sentences(state, status.problems()));
     DescriptionFollower.Progress progress = follower.progress();
     List<String> notes = new ArrayList<>(notices.notes(state));
     notes.addAll(progress.notes());
+    notes.addAll(waiting);
     notes.addAll(sentences(state, status.warnings()));
     tasks.note().ifPresent(notes::add);
     for (Rejections.Rejection rejection : links.rejectedWrites()) {

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.acp.Principal;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
+import io.defradb.fleet.Plan;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
+import io.defradb.fleet.yaml.FleetFile;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.schema.CollectionVersion;
@@ -449,5 +451,37 @@ class RolloutTest {
     assertThatThrownBy(() -> hub.prepare(file("type A { x: Int }") + line))
         .hasMessageStartingWith("line 4: ")
         .hasMessageContaining(message);
+  }
+
+  @Test
+  void givenARuleThatNeedsOneHubByDefault_whenTheFileIsAppliedAgain_thenItStaysAndThePlanWarns() {
+    String yaml =
+        """
+        name: plants
+        hubs: [{name: a}, {name: b}]
+        schema: 'type Reading { n: Int } type Alarm { n: Int }'
+        retention:
+          - {collection: Reading, evictAfter: 1d}
+        """;
+    try (var member = new TestMember()) {
+      Rollout.Prepared fresh = member.prepare(yaml);
+      member.apply(new Description(1, FleetFile.parse(yaml).layout(), fresh.next().definitions()));
+
+      Plan again = member.prepare(yaml).plan();
+      Rollout.Prepared extended =
+          member.prepare(yaml + "  - {collection: Alarm, evictAfter: 1d}\n");
+
+      assertThat(fresh.plan().warnings()).isEmpty();
+      assertThat(again.steps()).isEmpty();
+      assertThat(again.warnings())
+          .singleElement()
+          .asString()
+          .contains("Reading", "confirmations: 2");
+      assertThat(extended.next().layout().retention())
+          .extracting(rule -> rule.policy("pump", Map.of(), List.of("a", "b")).quorum())
+          .containsExactly(1, 2);
+      assertThat(member.prepare(yaml.replace("1d", "1d, confirmations: 1")).plan().warnings())
+          .isEmpty();
+    }
   }
 }

@@ -4,7 +4,14 @@ import static io.defradb.replication.testing.RetentionNodes.READING;
 import static io.defradb.replication.testing.RetentionNodes.create;
 import static io.defradb.replication.testing.RetentionNodes.readings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.acp.Principal;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
+import io.defradb.db.json.JsonDocuments;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberStatus;
@@ -48,6 +55,7 @@ class FleetRetentionTest {
             - {collection: Reading, labels: {disk: small}, evictAfter: 10s}
             - {collection: Reading, filter: "name = ${name}"}
             """);
+    fleet.joinHub("hub-b");
     SimulatedMember small = fleet.join("small", "device", Map.of("disk", "small"));
     SimulatedMember large = fleet.join("large", "device", Map.of());
     DocId docId = create(small, "a");
@@ -88,7 +96,7 @@ class FleetRetentionTest {
 
   @Test
   void givenAHubThatJoinsLater_whenTheFirstHubFails_thenItConfirms() {
-    SimulatedFleet fleet = fleet("- {collection: Reading, evictAfter: 10s}");
+    SimulatedFleet fleet = fleet("- {collection: Reading, evictAfter: 10s, confirmations: 1}");
     SimulatedMember device = fleet.join("pump", "device", Map.of());
     SimulatedMember hubB = fleet.joinHub("hub-b");
     fleet.await(
@@ -152,5 +160,131 @@ class FleetRetentionTest {
         .singleElement()
         .asString()
         .contains("Reading", "size limit");
+  }
+
+  @Test
+  void givenTheDefault_thenADeviceEvictsOnlyWhatBothListedHubsHave() {
+    SimulatedFleet fleet = fleet("- {collection: Reading, evictAfter: 10s}");
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    create(device, "a");
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(names(device)).containsExactly("a");
+    assertThat(device.retention().summaries().get(0).awaitedKeeper()).contains("hub-b");
+
+    SimulatedMember hubB = fleet.joinHub("hub-b");
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    hubB.kill();
+    create(device, "b");
+    fleet.run(Duration.ofMinutes(1));
+    fleet.hub.fleet().revoke("hub-b", true);
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(names(device)).containsExactly("b");
+    assertThat(device.replication().account().entries()).isEmpty();
+
+    SimulatedFleet.apply(
+        fleet.hub,
+        YAML.replace(", {name: hub-b}", "")
+            + "retention: [{collection: Reading, evictAfter: 10s}]");
+    fleet.await("one hub is enough", () -> names(device).isEmpty());
+  }
+
+  @Test
+  void givenOneConfirmation_whenThatHubIsRevoked_thenTheDeviceNamesWhatOnlyItHad() {
+    SimulatedFleet fleet = fleet("- {collection: Reading, evictAfter: 10s, confirmations: 1}");
+    SimulatedMember hubB = fleet.joinHub("hub-b");
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    create(device, "on both hubs");
+    fleet.await("it has evicted", () -> names(device).isEmpty() && names(hubB).size() == 1);
+    hubB.fleet().importKey(fleet.hub.fleet().exportKey());
+    hubB.kill();
+    DocId lost = create(device, "on one hub");
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+
+    fleet.hub.kill();
+    hubB.start();
+    hubB.fleet().revoke("hub-a", true);
+
+    var expected = List.of(AccountEntry.of(Reason.KEEPER_LOST, READING, 1, List.of(lost)));
+    fleet.await("it knows", () -> device.replication().account().entries().equals(expected));
+  }
+
+  @Test
+  void givenAFlowThatOnlyGoesUp_whenAHubIsDown_thenOwnDocumentsReturnByFilterFromTheOther() {
+    String yaml =
+        YAML.replace("name: String", "name: String @key n: Int")
+            + "retention: [{collection: Reading, evictAfter: 10s}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember hubB = fleet.joinHub("hub-b");
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    for (String name : List.of("a", "b", "c")) {
+      device
+          .replica()
+          .create(READING, "{\"name\":\"" + name + "\",\"n\":1}", EncryptionChoice.NONE);
+    }
+    fleet.hub.replica().create(READING, "{\"name\":\"of the hub\",\"n\":1}", EncryptionChoice.NONE);
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+
+    for (SimulatedMember down : List.of(fleet.hub, hubB)) {
+      down.kill();
+      String wanted = down == hubB ? "{\"name\":{\"_ne\":\"c\"}}" : "{\"name\":{\"_eq\":\"a\"}}";
+      CompletableFuture<Long> count = device.replication().syncMatching(READING, wanted);
+      fleet.await("the sync has ended", count::isDone);
+      assertThat(names(device)).hasSize(count.join().intValue());
+      down.start();
+    }
+    assertThat(names(device)).containsExactly("a", "b");
+  }
+
+  @Test
+  void givenAUsedDocumentThatIsEvicted_whenItIsRequestedAgain_thenItReturns() {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "")
+                .replace("direction: up", "direction: down, documents: used")
+            + "retention: [{collection: Reading, evictAfter: 30s}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    DocId docId = create(fleet.hub, "manual");
+    fleet.await("it is fetched", () -> isFound(device, docId));
+    fleet.await("it is evicted", () -> names(device).isEmpty());
+    fleet.run(Duration.ofMinutes(2));
+    assertThat(names(device)).isEmpty();
+
+    assertThat(isFound(device, docId)).isFalse();
+
+    fleet.await("it has returned", () -> !names(device).isEmpty());
+  }
+
+  private static boolean isFound(SimulatedMember node, DocId docId) {
+    try (Transaction transaction = node.replica().database().begin(true)) {
+      return new JsonDocuments(
+              transaction, Principal.ANONYMOUS, transaction.catalog().requireByName(READING))
+          .get(docId.text(), false)
+          .isPresent();
+    }
+  }
+
+  @Test
+  void givenATypeThatDevicesEvict_thenItGetsAKeyOnlyAfterItsDocumentsHaveReturned() {
+    String single = YAML.replace(", {name: hub-b}", "");
+    String rule = "retention: [{collection: Reading, evictAfter: 10s}]";
+    String keyed = single.replace("name: String", "name: String @key n: Int");
+    var fleet =
+        new SimulatedFleet(1, single.replace("name: String", "name: String n: Int") + rule, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    device.replica().create(READING, "{\"name\":\"a\",\"n\":1}", EncryptionChoice.NONE);
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    assertThatThrownBy(() -> SimulatedFleet.apply(fleet.hub, keyed + rule))
+        .hasMessageContaining("cannot get a @key");
+
+    SimulatedFleet.apply(fleet.hub, keyed.replace(" @key", ""));
+    SimulatedFleet.apply(fleet.hub, keyed + rule);
+    fleet.awaitState(fleet.hub, "pump", MemberStatus.State.FAILING);
+    assertThat(SimulatedFleet.find(fleet.hub, "pump").orElseThrow().report().descriptionError())
+        .contains("cannot see evicted documents");
+
+    var unused = device.replication().syncMatching(READING, "{}");
+    fleet.awaitState(fleet.hub, "pump", MemberStatus.State.OK);
+    fleet.run(Duration.ofMinutes(65));
+    assertThat(names(device)).as("its marker would not protect its key").containsExactly("a");
   }
 }

@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * only the scope is checked. Not thread-safe.
  */
 public abstract sealed class PeerView permits OpenView, FleetView {
-  private static final int UNSIGNED_HEIGHT_MAX = 2;
 
   final Transaction transaction;
   final PeerId peer;
@@ -137,6 +136,11 @@ public abstract sealed class PeerView permits OpenView, FleetView {
               + " from the peer's URL");
     }
     return SchemaOffer.select(transaction.catalog().all(), names, this::isExchanged);
+  }
+
+  /** Returns the scope of a filter that the peer has sent. Throws if it does not fit. */
+  public Scope requested(CollectionVersion collection, String filter) {
+    return views.scopes().require(transaction, collection, filter);
   }
 
   /** Returns the filter of the documents that are listed to the peer; empty if none are. */
@@ -379,10 +383,23 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     return hasContributed(entry)
         || (docId != null
             && entry.signer() == null
-            && entry.height() <= UNSIGNED_HEIGHT_MAX
             && collection(LoggedCollection.id(transaction, entry))
-                .filter(it -> mayWrite(it, docId))
+                .filter(it -> beginsKey(it, entry) && mayWrite(it, docId))
                 .isPresent());
+  }
+
+  /** Returns whether a commit has only a key, or only the initial values of counters. */
+  private static boolean beginsKey(CollectionVersion collection, LogEntry entry) {
+    return collection.identity().hasKey()
+        && (entry.height() == 1
+            || (entry.height() == 2
+                && entry.fields().stream()
+                    .allMatch(
+                        name ->
+                            collection
+                                .field(name)
+                                .filter(it -> it.crdt().isCounter())
+                                .isPresent())));
   }
 
   boolean hasSigned(LogEntry entry) {

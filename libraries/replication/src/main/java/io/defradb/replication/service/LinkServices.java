@@ -61,6 +61,7 @@ public final class LinkServices {
 
   /** Starts the periodic search for commits that have not arrived, or were lost. */
   void startRecovery() {
+    pushing.audit.request();
     context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
     context.maintain("Looking for lost commits", pushing.recovery::poll);
     context.maintain("Storing the progress of deliveries", accounting::checkpoint);
@@ -212,6 +213,11 @@ public final class LinkServices {
       transport.filters.compile(version, filter, transaction.catalog());
       return new FilteredSync(receiving.returns, version, filter).start();
     }
+  }
+
+  /** See {@link io.defradb.replication.job.retention.KeeperAudit#repeatAll}. */
+  public void auditKeepers() {
+    pushing.audit.repeatAll();
   }
 
   /** Returns the service that brings evicted documents back. */

@@ -121,15 +121,26 @@ final class PeerReplication implements Replication {
   private CompletionStage<Void> sync(
       List<DocId> documents, CollectionVersion version, Duration timeout) {
     DocumentReturns evicted = links.returns();
+    if (!links.transport.views.rules().flows().onlySends(version)) {
+      return evicted
+          .bringBack(version, documents, evicted.sources(version))
+          .thenComposeAsync(
+              returned ->
+                  links.receiving.documentSync.sync(version.collectionId(), documents, timeout),
+              links.workers());
+    }
     return evicted
-        .bringBack(version, documents, evicted.sources(version))
-        .thenComposeAsync(
-            returned ->
-                links.transport.views.rules().flows().onlySends(version)
-                        && evicted.absent(version, documents).isEmpty()
-                    ? CompletableFuture.completedFuture(null) // no peer would list later commits
-                    : links.receiving.documentSync.sync(version.collectionId(), documents, timeout),
-            links.workers());
+        .bringBackOwn(version, documents)
+        .thenAccept(
+            absent -> {
+              if (!absent.isEmpty()) {
+                throw new DefraException(
+                    ErrorCode.UNAVAILABLE,
+                    "the flow of the collection only goes up, and no reachable hub has commits of the document from this node",
+                    "DocID",
+                    absent.get(0).text());
+              }
+            });
   }
 
   @Override

@@ -16,6 +16,7 @@ import io.defradb.replication.job.restore.CommitRecovery;
 import io.defradb.replication.job.restore.CommitReturn;
 import io.defradb.replication.job.restore.SignedHeads;
 import io.defradb.replication.job.retention.FetchFilter;
+import io.defradb.replication.job.retention.KeeperAudit;
 import io.defradb.replication.job.retention.NetworkRetention;
 import io.defradb.replication.protocol.batch.BatchSender;
 import io.defradb.replication.protocol.identity.ClonedPeers;
@@ -40,6 +41,7 @@ final class PushingServices implements AutoCloseable {
   private final PeerIdentities identities;
   final ChangeReader changes;
   final ErasureExchange erasure;
+  final KeeperAudit audit;
   private final Retention retention;
 
   PushingServices(PeerContext context, TransportServices transport, ReceivingServices receiving) {
@@ -98,7 +100,9 @@ final class PushingServices implements AutoCloseable {
         new ChangeReader(
             host, transport.gate, transport.pacer, context.events(), context.scheduler());
     retention = context.served().retention();
-    retention.connect(new NetworkRetention(host, database, replicators, workers));
+    audit = new KeeperAudit(host, database, context.scheduler());
+    host.listen(audit);
+    retention.connect(new NetworkRetention(host, database, replicators, audit));
     erasure =
         new ErasureExchange(
             host,

@@ -90,7 +90,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             MergeLimits.DEFAULT,
             new NodeAdmissions(() -> views.rules().admission(), views.scopes(), host.id(), did),
             fieldKeys);
-    returns = new DocumentReturns(host, database, this::fetchAll, workers);
+    returns =
+        new DocumentReturns(host, database, context.served().retention(), this::fetchAll, workers);
     filter = new FetchFilter(returns, context.clock(), false);
     receiver =
         new PushLogReceiver(
@@ -141,6 +142,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
                 transport.commitTopics,
                 transport.heads,
                 this::fetch,
+                returns,
                 scheduler),
             context.events(),
             transport.topicSettings.documentsMax());

@@ -6,8 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
 import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.replication.DocumentDifference;
@@ -137,7 +138,7 @@ class EvictionTest extends RetentionNodes {
   }
 
   @Test
-  void givenAKeeperThatIsRestoredFromAnOlderCopy_thenTheEdgeRaisesAnAlarmAndNamesTheDocuments() {
+  void givenAKeeperThatIsRestoredFromAnOlderCopy_thenTheAccountNamesTheLostDocuments() {
     SimulatedDisk.Copy copy = hub.disk().copy();
     DocId lost = create(edge, "lost");
     edge.retention().set(READING, evictAfter(10, hub));
@@ -150,8 +151,10 @@ class EvictionTest extends RetentionNodes {
     hub.start();
     run(30);
 
-    assertThat(records(edge, READING, RetentionRecords::alarm))
-        .contains("restored from an older copy");
+    assertThat(edge.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.KEEPER_LOST, READING, 1, List.of(lost)));
+    assertThat(edge.retention().summaries().get(0).alarm())
+        .contains("no remaining keeper", lost.text());
     assertThat(readings(hub))
         .extracting(reading -> reading.get("name").asText())
         .containsExactly("acknowledged");

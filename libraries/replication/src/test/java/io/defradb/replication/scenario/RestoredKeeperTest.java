@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.HistoryCut;
+import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.db.summary.CounterSum;
 import io.defradb.db.summary.DocumentSummary;
@@ -16,12 +21,15 @@ import io.defradb.document.DocId;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -297,5 +305,88 @@ class RestoredKeeperTest extends RetentionNodes {
       merger.select(node.replica().collectionId(READING), docId);
       return other.replica().tips().keySet().stream().allMatch(merger::isApplied);
     }
+  }
+
+  private static RetentionPolicy evictWith(SimulatedNode... keepers) {
+    List<String> ids = Stream.of(keepers).map(keeper -> keeper.id().toString()).toList();
+    return new RetentionPolicy(Duration.ofSeconds(1), "", 0, 0, null, ids, 0, "", Set.of());
+  }
+
+  private List<String> reasons() {
+    return edge.replication().account().entries().stream()
+        .map(it -> it.reason() + " " + it.count())
+        .toList();
+  }
+
+  @Test
+  void givenASecondKeeper_thenEvictedDocumentsAreLostOnlyWhileNeitherHasThem() {
+    SimulatedDisk.Copy empty = hub.disk().copy();
+    SimulatedNode second = node("second", true);
+    push(edge, second);
+    edge.retention().set(READING, evictWith(hub, second));
+    run(10);
+    second.kill();
+
+    restoreHub(empty, edge);
+    run(60);
+    assertThat(reasons()).containsExactly("keeper_unreachable 1");
+    edge.retention().set(READING, evictWith(hub));
+    run(60);
+    assertThat(reasons()).containsExactly("keeper_lost 1");
+    second.start();
+    run(400);
+
+    assertThat(reasons()).isEmpty();
+    sync(READING, docId);
+    assertThat(readings(edge)).hasSize(1);
+  }
+
+  @Test
+  void givenALostState_whenTheKeeperChangesTheOlderOne_thenThatReturnsAndTheLossStaysReported() {
+    push(hub, edge);
+    SimulatedDisk.Copy copy = backUp();
+    increment(edge, docId, 5);
+    edge.retention().set(READING, evictWith(hub));
+    run(10);
+    edge.retention().set(READING, null);
+    restoreHub(copy, edge);
+
+    increment(hub, docId, 1);
+    run(100);
+
+    assertThat(readings(edge)).isEqualTo(readings(hub));
+    assertThat(reasons()).containsExactly("keeper_lost 1");
+  }
+
+  @Test
+  void givenACutWithoutSumsAndConcurrentIncrements_thenTheAccountNamesTheCounter() {
+    SimulatedDisk.Copy copy = backUp();
+    increment(edge, docId, 30);
+    cut(edge);
+    try (Transaction transaction = edge.replica().database().begin(false)) {
+      DocumentMarkers markers =
+          transaction.markers().of(edge.replica().collectionId(READING), docId);
+      HistoryCut cut = markers.cut();
+      markers.put(
+          new HistoryCut(
+              cut.firstSeq(),
+              cut.horizon(),
+              cut.frontier(),
+              cut.frontierSeq(),
+              cut.isDelivered(),
+              cut.first(),
+              Map.of(),
+              false));
+      transaction.commit();
+    }
+    edge.kill();
+    restoreHub(copy);
+    increment(hub, docId, 1);
+    edge.start();
+    run(100);
+
+    assertThat(total(hub)).isEqualTo(30);
+    assertThat(hub.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.COUNTER_INEXACT, READING, 1, List.of(docId)));
   }
 }

@@ -6,6 +6,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.Retention;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -13,8 +14,12 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.replication.gate.reader.WrittenDocuments;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.replication.protocol.keeper.KeeperClient;
+import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +35,7 @@ import java.util.concurrent.Executor;
  * @param fetcher fetches documents whatever their age
  */
 public record DocumentReturns(
-    Host host, Database database, DocumentFetcher fetcher, Executor workers) {
+    Host host, Database database, Retention retention, DocumentFetcher fetcher, Executor workers) {
   private static final int PEERS_MAX = 8;
 
   /** Returns the collection's keepers, the connected keepers first. */
@@ -60,7 +65,89 @@ public record DocumentReturns(
    */
   public CompletionStage<Void> bringBack(
       CollectionVersion collection, List<DocId> docIds, List<PeerAddresses> sources) {
-    return attempt(collection, docIds, sources, "no peer is connected");
+    return attempt(collection, docIds, sources, "");
+  }
+
+  /**
+   * Brings documents back like {@link #bringBack}. For those without a marker, it fetches the last
+   * state that this node has written. Returns the documents that are still absent.
+   */
+  public CompletionStage<List<DocId>> bringBackOwn(
+      CollectionVersion collection, List<DocId> docIds) {
+    List<PeerAddresses> sources = sources(collection);
+    CompletionStage<Void> done = bringBack(collection, docIds, sources);
+    for (PeerAddresses source : sources) {
+      for (int i = 0; i < docIds.size(); i += WrittenDocuments.DOCUMENTS_MAX) {
+        List<DocId> part =
+            docIds.subList(i, Math.min(docIds.size(), i + WrittenDocuments.DOCUMENTS_MAX));
+        done =
+            done.thenComposeAsync(
+                before -> fetchOwn(collection, absent(collection, part), source), workers);
+      }
+    }
+    return done.thenApplyAsync(all -> absent(collection, docIds), workers);
+  }
+
+  /** Never fails, because another source may have the documents. */
+  private CompletionStage<Void> fetchOwn(
+      CollectionVersion collection, List<DocId> docIds, PeerAddresses source) {
+    var request =
+        new KeeperRequest.Listing(
+            collection.collectionId(), Sharing.UNFILTERED, ChainHeads.COLLECTION, docIds);
+    return docIds.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : listOwn(source, request)
+            .thenComposeAsync(page -> fetchListed(collection, page.documents(), source), workers)
+            .exceptionally(failure -> null);
+  }
+
+  CompletionStage<WrittenDocuments> listOwn(PeerAddresses source, KeeperRequest.Listing request) {
+    return new KeeperClient(host)
+        .send(source, request)
+        .thenApply(WrittenDocuments::decode)
+        .exceptionallyCompose(
+            failure ->
+                CompletableFuture.failedFuture(
+                    new DefraException(
+                        ErrorCode.UNAVAILABLE,
+                        "no flow sends the collection to this node, and the peer does not list what this node has written, which release 1eb69326 cannot. Fetch the documents by DocID. "
+                            + KeeperClient.describe(failure))));
+  }
+
+  /** Fetches documents with heads that a source has named, also if they are evicted. */
+  public CompletionStage<List<FetchedDocument>> fetchRequested(
+      CollectionVersion collection, List<DocumentHeads> documents, PeerAddresses source) {
+    // The source may have an older state of a document than another keeper has confirmed.
+    List<PeerAddresses> sources = new ArrayList<>(List.of(source));
+    keepers(collection).stream().filter(it -> !it.id().equals(source.id())).forEach(sources::add);
+    return bringBack(
+            collection, documents.stream().map(it -> new DocId(it.docId())).toList(), sources)
+        .thenComposeAsync(done -> fetcher.fetch(source.id(), collection, documents), workers);
+  }
+
+  /** Fetches the documents that a source has listed. Fails unless all are applied. */
+  CompletionStage<Void> fetchListed(
+      CollectionVersion collection, List<ChainHeads> listed, PeerAddresses source) {
+    List<DocumentHeads> documents =
+        listed.stream()
+            .filter(chain -> !chain.isCollection())
+            .map(chain -> DocumentHeads.of(chain.docId(), chain.heads()))
+            .toList();
+    return fetchRequested(collection, documents, source)
+        .thenAccept(
+            results -> {
+              for (FetchedDocument document : results) {
+                if (document.state() != FetchedDocument.State.APPLIED) {
+                  throw new DefraException(
+                      ErrorCode.UNAVAILABLE,
+                      document.error().isEmpty()
+                          ? "this node lacks the encryption key"
+                          : document.error(),
+                      "DocID",
+                      document.docId());
+                }
+              }
+            });
   }
 
   /** Returns the documents that this node does not store, among some documents. */
@@ -76,19 +163,23 @@ public record DocumentReturns(
       CollectionVersion collection,
       List<DocId> docIds,
       List<PeerAddresses> sources,
-      String lastError) {
+      String errors) {
     List<DocumentHeads> evicted =
         ConflictRetry.OWN.run(() -> mark(collection, docIds, !sources.isEmpty()));
     if (evicted.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     if (sources.isEmpty()) {
+      List<DocId> lost = retention.releaseLost(collection, docIds);
       return CompletableFuture.failedFuture(
           new DefraException(
               ErrorCode.UNAVAILABLE,
-              "the document was evicted, and no keeper has returned its history: " + lastError,
+              "the document was evicted, and no keeper has returned its history: "
+                  + (!lost.isEmpty()
+                      ? "its last state is lost. Repeat the request for an older state, or create it again"
+                      : errors.isEmpty() ? "no peer is connected" : errors),
               "DocID",
-              evicted.get(0).docId()));
+              lost.isEmpty() ? evicted.get(0).docId() : lost.get(0).text()));
     }
     return host.connect(sources.get(0))
         .thenComposeAsync(
@@ -102,7 +193,12 @@ public record DocumentReturns(
                         .max(Comparator.naturalOrder())
                         .orElse(""))
         .thenComposeAsync(
-            error -> attempt(collection, docIds, sources.subList(1, sources.size()), error),
+            error ->
+                attempt(
+                    collection,
+                    docIds,
+                    sources.subList(1, sources.size()),
+                    errors.isEmpty() ? error : errors + "; " + error),
             workers);
   }
 

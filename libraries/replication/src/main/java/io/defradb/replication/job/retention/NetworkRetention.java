@@ -1,8 +1,6 @@
 package io.defradb.replication.job.retention;
 
-import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.keeper.ConfirmationRequest;
@@ -15,17 +13,12 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.logging.Loggers;
-import io.defradb.multiformats.Bytes;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.protocol.keeper.KeeperClient;
-import io.defradb.replication.protocol.keeper.KeeperRequest;
-import io.defradb.replication.protocol.keeper.KeeperRequest.ConfirmResponse;
 import io.defradb.replication.protocol.topic.SubscribedTopics;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +26,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
-import org.slf4j.Logger;
 
 /** Gives retention the responses of keepers, and the progress of replicators. Thread-safe. */
 public record NetworkRetention(
-    Host host, Database database, Replicators replicators, Executor workers)
+    Host host, Database database, Replicators replicators, KeeperAudit keeperAudit)
     implements RetentionPeers {
-  private static final Logger LOG = Loggers.get("net");
 
   @Override
   public void validate(List<String> keepers) {
@@ -69,7 +59,7 @@ public record NetworkRetention(
       PeerAddresses keeper = KeeperClient.parse(name);
       all =
           all.thenCombine(
-              ask(keeper, request),
+              keeperAudit.confirmations().ask(keeper, request, true),
               (responses, response) -> {
                 responses.put(keeper.id().toString(), response);
                 return responses;
@@ -78,63 +68,9 @@ public record NetworkRetention(
     return all;
   }
 
-  private CompletionStage<Confirmation> ask(PeerAddresses keeper, ConfirmationRequest request) {
-    var offered = new BitSet();
-    byte[] position;
-    try (Transaction transaction = database.begin(true)) {
-      position = transaction.local().get(Space.RETENTION, positionKey(keeper.id(), request));
-      var progress = new PushProgress(transaction, keeper.id());
-      for (int i = 0; i < request.claims().size() && !request.isPreview(); i++) {
-        offered.set(
-            i, progress.isUpdating(request.collectionId(), request.claims().get(i).docId()));
-      }
-    }
-    return new KeeperClient(host)
-        .send(
-            keeper,
-            new KeeperRequest.Confirm(
-                request, position == null ? Bytes.EMPTY : Bytes.wrap(position), offered))
-        .thenApplyAsync(
-            in -> {
-              ConfirmResponse response = ConfirmResponse.read(in, request.claims().size());
-              if (response.isRestored() || !response.position().isEmpty()) {
-                ConflictRetry.OWN.execute(() -> store(keeper.id(), request, response));
-              }
-              return response.confirmation();
-            },
-            workers)
-        .exceptionally(failure -> Confirmation.refusal(KeeperClient.describe(failure)));
-  }
-
-  private void store(PeerId keeper, ConfirmationRequest request, ConfirmResponse response) {
-    try (Transaction transaction = database.begin(false)) {
-      transaction
-          .local()
-          .put(Space.RETENTION, positionKey(keeper, request), response.position().toArray());
-      CollectionVersion collection =
-          transaction.catalog().activeById(request.collectionId()).orElse(null);
-      if (response.isRestored() && collection != null) {
-        new RetentionRecords(transaction, collection)
-            .setAlarm(
-                "the keeper "
-                    + keeper
-                    + " was restored from an older copy, and may lack data that it had confirmed. `p2p compare` lists the documents; set the policy again to end this alarm");
-        LOG.atError()
-            .addKeyValue("Peer", keeper)
-            .addKeyValue("Collection", collection.name())
-            .log(
-                "A keeper was restored from an older copy, and may lack data that this node has removed");
-      }
-      transaction.commit();
-    } catch (DefraException failure) {
-      if (failure.code() != ErrorCode.STORAGE_FULL) { // only this confirmation can free the disk
-        throw failure;
-      }
-    }
-  }
-
-  private static byte[] positionKey(PeerId keeper, ConfirmationRequest request) {
-    return Bytes.utf8("l" + keeper + request.collectionId()).toArray();
+  @Override
+  public void audit() {
+    keeperAudit.request();
   }
 
   @Override

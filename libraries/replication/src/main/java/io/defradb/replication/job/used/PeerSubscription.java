@@ -2,18 +2,21 @@ package io.defradb.replication.job.used;
 
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.replication.job.used.RecentDocuments.Use;
+import io.defradb.schedule.Outcome;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -31,6 +34,9 @@ final class PeerSubscription {
   /** The number of attempts to fetch each subscribed document that may be outdated. */
   private final Map<DocId, Integer> outdated = new ConcurrentHashMap<>();
 
+  /** The documents that a user has requested in vain, so that they return if they are evicted. */
+  private final Set<DocId> wanted = ConcurrentHashMap.newKeySet();
+
   /** Used by one update at a time. */
   private Set<DocId> subscribed = Set.of();
 
@@ -44,9 +50,10 @@ final class PeerSubscription {
   /**
    * Replaces the subscribed documents. Reads the store.
    *
+   * @param missed the documents that were just requested, and are not stored
    * @param isPeriodic whether new documents and failed ones are fetched, too
    */
-  void update(Transaction transaction, List<Use> uses, boolean isPeriodic) {
+  void update(Transaction transaction, List<Use> uses, Set<DocId> missed, boolean isPeriodic) {
     List<Use> named = uses.stream().filter(use -> isNamed(transaction, use)).toList();
     Set<DocId> before = subscribed;
     subscribed = named.stream().map(Use::docId).collect(Collectors.toSet());
@@ -56,10 +63,16 @@ final class PeerSubscription {
       services.pubSub().subscribeAt(peer, topics);
     }
     outdated.keySet().retainAll(subscribed);
+    wanted.retainAll(subscribed);
     List<Use> due = new ArrayList<>();
     for (Use use : named) {
       boolean isAdded = !before.contains(use.docId());
-      if (isAdded) {
+      boolean isMissed = missed.contains(use.docId());
+      // Requests repeat the attempts only after the earlier ones have ended.
+      boolean isWantedAgain =
+          isMissed
+              && (wanted.add(use.docId()) || outdated.getOrDefault(use.docId(), 0) == ATTEMPTS_MAX);
+      if (isAdded || isWantedAgain) {
         outdated.put(use.docId(), 0);
       }
       int attempts = outdated.getOrDefault(use.docId(), ATTEMPTS_MAX);
@@ -117,12 +130,41 @@ final class PeerSubscription {
   }
 
   private void fetch(CollectionVersion collection, List<DocumentHeads> documents) {
-    var unused = services.fetcher().fetch(peer, collection, documents).thenAccept(this::fetched);
+    Map<Boolean, List<DocumentHeads>> byWish =
+        documents.stream()
+            .collect(Collectors.partitioningBy(it -> wanted.contains(new DocId(it.docId()))));
+    List<DocumentHeads> requested = Objects.requireNonNull(byWish.get(true));
+    var unused =
+        services
+            .fetcher()
+            .fetch(peer, collection, Objects.requireNonNull(byWish.get(false)))
+            .thenAccept(this::fetched);
+    if (!requested.isEmpty()) {
+      var alsoUnused =
+          services
+              .returns()
+              .fetchRequested(collection, requested, new PeerAddresses(peer, List.of()))
+              .whenComplete(
+                  (results, failure) -> {
+                    if (failure == null) {
+                      fetched(results);
+                    } else {
+                      services
+                          .scheduler()
+                          .report("Fetching used documents", peer, Outcome.failed(failure));
+                    }
+                  });
+    }
   }
 
   private void fetched(List<FetchedDocument> results) {
     results.stream()
         .filter(result -> result.state() == FetchedDocument.State.APPLIED)
-        .forEach(result -> outdated.remove(new DocId(result.docId())));
+        .map(result -> new DocId(result.docId()))
+        .forEach(
+            docId -> {
+              outdated.remove(docId);
+              wanted.remove(docId);
+            });
   }
 }

@@ -12,6 +12,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.gossipsub.PubSub;
 import io.defradb.replication.gate.Views;
+import io.defradb.replication.job.retention.DocumentReturns;
 import io.defradb.replication.job.used.RecentDocuments.Use;
 import io.defradb.replication.protocol.docsync.PeerHeads;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
@@ -63,7 +64,11 @@ public final class UsedDocuments
   /** Used by the running round only; {@code null} until a collection needs it. */
   private @Nullable RecentDocuments recent;
 
-  /** The services that the subscriptions use. */
+  /**
+   * The services that the subscriptions use.
+   *
+   * @param fetcher skips the documents that this node has evicted
+   */
   public record Services(
       Database database,
       Host host,
@@ -72,6 +77,7 @@ public final class UsedDocuments
       CommitTopics topics,
       PeerHeads heads,
       DocumentFetcher fetcher,
+      DocumentReturns returns,
       Scheduler scheduler) {}
 
   /** Creates the service for at most {@code documentsMax} documents, before the host listens. */
@@ -155,13 +161,18 @@ public final class UsedDocuments
       documents = documents == null ? new RecentDocuments(transaction, documentsMax) : documents;
       recent = documents;
       documents.addWritten(transaction, collectionIds);
-      takeReads().stream()
-          .filter(use -> collectionIds.contains(use.collectionId()))
-          .forEach(documents::add);
+      List<Use> read =
+          takeReads().stream().filter(use -> collectionIds.contains(use.collectionId())).toList();
+      read.forEach(documents::add);
+      Set<DocId> missed =
+          read.stream()
+              .map(Use::docId)
+              .filter(docId -> transaction.commits().collectionOf(docId).isEmpty())
+              .collect(Collectors.toSet());
       documents.retainCollections(collectionIds);
       List<Use> uses = documents.uses();
       boolean isDue = isPeriodic.getAndSet(false);
-      peers.values().forEach(peer -> peer.update(transaction, uses, isDue));
+      peers.values().forEach(peer -> peer.update(transaction, uses, missed, isDue));
     }
     return documents.store(services.database);
   }

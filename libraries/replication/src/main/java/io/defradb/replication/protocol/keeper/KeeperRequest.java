@@ -141,6 +141,28 @@ public sealed interface KeeperRequest {
     }
   }
 
+  /**
+   * Asks for the documents that the caller has written, see {@link
+   * io.defradb.replication.gate.reader.WrittenDocuments}.
+   *
+   * @param filter conditions as JSON
+   * @param from the first DocID to examine
+   * @param docIds the only documents to examine; empty = all
+   */
+  record Listing(String collectionId, String filter, DocId from, List<DocId> docIds)
+      implements KeeperRequest {
+    private static final int KIND = 5;
+
+    @Override
+    public ByteSink encode() {
+      var out = new ByteSink().octet(KIND).text(collectionId).text(filter);
+      ChainCodec.write(out, from);
+      out.varint(docIds.size());
+      docIds.forEach(docId -> ChainCodec.write(out, docId));
+      return out;
+    }
+  }
+
   /** Decodes a request. Throws a {@code DefraException} if it is malformed. */
   static KeeperRequest decode(Bytes message) {
     var in = new ByteSource(message.unsafeArray());
@@ -152,6 +174,8 @@ public sealed interface KeeperRequest {
           new Summary(
               in.text(),
               new SummaryRequest(ChainCodec.docId(in), in.bool(), in.varint(), in.cids()));
+      case Listing.KIND ->
+          new Listing(in.text(), in.text(), ChainCodec.docId(in), in.list(ChainCodec::docId));
       default -> throw ChainCodec.fault();
     };
   }

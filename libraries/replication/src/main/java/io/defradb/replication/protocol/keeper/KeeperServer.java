@@ -9,6 +9,7 @@ import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.gate.Check;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.reader.KeeperReader;
+import io.defradb.replication.gate.reader.WrittenDocuments;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.replication.protocol.keeper.KeeperRequest.ConfirmResponse;
 import io.defradb.replication.protocol.rpc.Protocol;
@@ -47,6 +48,18 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher)
       return reader
           .confirm(caller, confirm.request(), confirm.position())
           .thenCompose(result -> fetchLost(caller.peer(), confirm, result));
+    }
+    if (request instanceof KeeperRequest.Listing listing) {
+      return caller
+          .read(
+              view ->
+                  WrittenDocuments.read(
+                      view,
+                      listing.collectionId(),
+                      listing.filter(),
+                      listing.from(),
+                      listing.docIds()))
+          .thenApply(page -> page.write(new ByteSink().text("")));
     }
     if (request instanceof KeeperRequest.Summary summary) {
       return reader

@@ -122,10 +122,8 @@ public final class RunningSync implements Sync {
             .database()
             .read(transaction -> transaction.catalog().requireByName(collection));
     DocumentReturns returns = services.links().returns();
-    await(
-        returns.bringBack(version, documents, returns.sources(version)).toCompletableFuture(),
-        timeout);
-    List<DocId> absent = returns.absent(version, documents);
+    List<DocId> absent =
+        await(returns.bringBackOwn(version, documents).toCompletableFuture(), timeout);
     if (!absent.isEmpty()) {
       throw new DefraException(
           ErrorCode.UNAVAILABLE,

@@ -1,0 +1,247 @@
+package io.defradb.db.retention;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
+import io.defradb.db.keeper.Claim;
+import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.Eviction;
+import io.defradb.db.marker.Eviction.Custody;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.document.DocId;
+import io.defradb.logging.Loggers;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.Cursor;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * One pass over the markers of a collection, in which the keepers confirm the evicted documents
+ * again. After confirmations have become void it covers all markers, and otherwise those that no
+ * keeper had at the last pass. It records the result in the markers and in the account. For one
+ * thread at a time.
+ */
+public final class EvictionAudit {
+  /** The reasons of the account that an audit records. */
+  static final Set<Reason> REASONS =
+      Set.of(Reason.KEEPER_LOST, Reason.KEEPER_UNREACHABLE, Reason.KEEPER_UNVERIFIED);
+
+  private static final Logger LOG = Loggers.get("db");
+  private static final int EXAMINED_MAX = 65_536;
+
+  private final Database database;
+  private final CollectionVersion collection;
+  private final List<String> keepers;
+  private final List<String> currentKeepers;
+  private final long voidCount;
+  private final List<DocId> samples = new ArrayList<>();
+  private @Nullable DocId next = DocumentKey.docId(new UUID(0, 0));
+  private long markers;
+  private long missing;
+  private long unconfirmed;
+
+  /** The document that was evicted first among those with a marker. */
+  private @Nullable DocId oldest;
+
+  private long oldestSeq = Long.MAX_VALUE;
+
+  private EvictionAudit(Database database, CollectionVersion collection, RetentionRecords records) {
+    this.database = database;
+    this.collection = collection;
+    this.keepers = records.keepers();
+    this.currentKeepers = records.currentKeepers();
+    this.voidCount = records.voidCount();
+  }
+
+  /** Begins the audits that are due. */
+  public static List<EvictionAudit> due(Database database) {
+    List<EvictionAudit> audits = new ArrayList<>();
+    try (Transaction transaction = database.begin(true)) {
+      for (CollectionVersion collection : transaction.catalog().active()) {
+        var records = new RetentionRecords(transaction, collection);
+        if (records.voidCount() > 0 || records.get(Figure.MISSING_DOCUMENTS) > 0) {
+          audits.add(new EvictionAudit(database, collection, records));
+        }
+      }
+    }
+    return audits;
+  }
+
+  /** Returns the entries of the account that audits of a collection have recorded, as sentences. */
+  static List<String> findings(Transaction transaction, CollectionVersion collection) {
+    return new AccountStore(transaction)
+        .entries().stream()
+            .filter(entry -> entry.collection().equals(collection.name()))
+            .filter(entry -> Reason.ofLabel(entry.reason()).filter(REASONS::contains).isPresent())
+            .map(AccountEntry::text)
+            .toList();
+  }
+
+  public String collectionId() {
+    return collection.collectionId();
+  }
+
+  /** Returns the keepers to ask, former ones included. */
+  public List<String> keepers() {
+    return keepers;
+  }
+
+  /** Returns the keepers that must have responded before a document counts as lost. */
+  public List<String> currentKeepers() {
+    return currentKeepers;
+  }
+
+  public boolean hasNext() {
+    return next != null;
+  }
+
+  /** Returns the next states to confirm, possibly none. Kafka's documents need no keeper. */
+  public List<Claim> next() {
+    List<Claim> claims = new ArrayList<>();
+    try (Transaction transaction = database.begin(true);
+        Cursor stored =
+            transaction.markers().evictions(collectionId(), Objects.requireNonNull(next), null)) {
+      next = null;
+      for (int i = 0; next == null && stored.next(); i++) {
+        DocId docId = DocumentKey.docId(stored.key());
+        if (i == EXAMINED_MAX || claims.size() == ConfirmationRequest.CLAIMS_MAX) {
+          next = docId;
+        } else {
+          examine(docId, Eviction.decode(stored.value()), claims);
+        }
+      }
+    }
+    return claims;
+  }
+
+  private void examine(DocId docId, Eviction marker, List<Claim> claims) {
+    if (marker.heads().isEmpty()) {
+      return;
+    }
+    markers++;
+    if (marker.seq() < oldestSeq) {
+      oldest = docId;
+      oldestSeq = marker.seq();
+    }
+    if (!marker.isDelivered() && (voidCount > 0 || marker.custody() != Custody.KEPT)) {
+      claims.add(new Claim(docId, marker.heads(), false));
+    }
+  }
+
+  /**
+   * Records the verdicts on claims.
+   *
+   * @param lacking those that no keeper has confirmed
+   * @param isFinal whether all {@link #currentKeepers} have responded
+   */
+  public void record(List<Claim> claims, Set<Claim> lacking, boolean isFinal) {
+    Map<DocId, Custody> result =
+        ConflictRetry.OWN.run(
+            () -> {
+              try (Transaction transaction = database.begin(false)) {
+                Map<DocId, Custody> stored = store(transaction, claims, lacking, isFinal);
+                transaction.commit();
+                return stored;
+              }
+            });
+    result.forEach(
+        (docId, custody) -> {
+          missing += custody == Custody.KEPT ? 0 : 1;
+          if (custody == Custody.UNCONFIRMED && unconfirmed++ < AccountStore.NAMED_MAX) {
+            samples.add(docId);
+          }
+        });
+  }
+
+  private Map<DocId, Custody> store(
+      Transaction transaction, List<Claim> claims, Set<Claim> lacking, boolean isFinal) {
+    Map<DocId, Custody> result = new LinkedHashMap<>();
+    List<DocId> lost = new ArrayList<>();
+    List<DocId> found = new ArrayList<>();
+    for (Claim claim : claims) {
+      DocumentMarkers document = transaction.markers().of(collectionId(), claim.docId());
+      Eviction marker = document.eviction();
+      if (marker != null && marker.heads().equals(claim.heads())) {
+        Custody custody =
+            !lacking.contains(claim)
+                ? Custody.KEPT
+                : isFinal || marker.isLost() ? Custody.LOST : Custody.UNCONFIRMED;
+        result.put(claim.docId(), custody);
+        if (custody != marker.custody()) {
+          document.put(marker.with(custody));
+          if (custody == Custody.LOST || marker.isLost()) {
+            (marker.isLost() ? found : lost).add(claim.docId());
+          }
+        }
+      }
+    }
+    var account = new AccountStore(transaction);
+    resolve(account, found);
+    account.add(Reason.KEEPER_LOST, collection.name(), lost);
+    if (!lost.isEmpty()) {
+      new RetentionRecords(transaction, collection).add(Figure.MISSING_DOCUMENTS, lost.size());
+      transaction.afterCommit(
+          () ->
+              LOG.atError()
+                  .addKeyValue("Collection", collection.name())
+                  .addKeyValue("Count", lost.size())
+                  .log("No keeper has documents that this node has evicted"));
+    }
+    return result;
+  }
+
+  /** Subtracts documents from the lost ones, also those that the entry only counts. */
+  private void resolve(AccountStore account, List<DocId> found) {
+    for (AccountEntry entry : found.isEmpty() ? List.<AccountEntry>of() : account.entries()) {
+      if (entry.reason().equals(Reason.KEEPER_LOST.label())
+          && entry.collection().equals(collection.name())) {
+        List<DocId> named = new ArrayList<>(account.named(Reason.KEEPER_LOST, collection.name()));
+        named.removeAll(Set.copyOf(found));
+        account.replace(
+            Reason.KEEPER_LOST,
+            collection.name(),
+            Math.max(named.size(), entry.count() - found.size()),
+            named);
+      }
+    }
+  }
+
+  /** Ends a complete pass, and returns whether another one is needed later. */
+  public boolean finish() {
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> {
+          var records = new RetentionRecords(transaction, collection);
+          if (records.voidCount() == voidCount) {
+            records.endVoid();
+          }
+          records.set(Figure.MISSING_DOCUMENTS, missing);
+          var account = new AccountStore(transaction);
+          account.replace(Reason.KEEPER_UNREACHABLE, collection.name(), unconfirmed, samples);
+          Eviction first =
+              oldest == null ? null : transaction.markers().of(collectionId(), oldest).eviction();
+          // Keepers lose their newest data, so the older documents are safe if this one is.
+          if (first != null || voidCount > 0) {
+            boolean isSafe =
+                records.get(Figure.UNMARKED_UNTIL) == 0 || (first != null && !first.isLost());
+            long expired = Math.max(0, records.get(Figure.EVICTED_DOCUMENTS) - markers);
+            account.replace(
+                Reason.KEEPER_UNVERIFIED, collection.name(), isSafe ? 0 : expired, List.of());
+          }
+        });
+    return missing > 0;
+  }
+}

@@ -1,0 +1,81 @@
+package io.defradb.fleet.rollout;
+
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.description.Definitions;
+import io.defradb.fleet.description.Hub;
+import io.defradb.fleet.description.Layout;
+import io.defradb.fleet.description.RetentionRule;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Fits the retention rules of a file to those that the members already follow.
+ *
+ * @param before the rules of the current description
+ */
+record RetentionChanges(List<RetentionRule> before) {
+  /** Gives new rules the default of two confirmations. An existing rule keeps its behaviour. */
+  Layout withDefaults(Layout file) {
+    int hubsMin = Collections.min(groupSizes(file)).intValue();
+    return file.withRetention(
+        file.retention().stream()
+            .map(rule -> hadOneHub(rule) ? rule : rule.withTwoHubs(hubsMin))
+            .toList());
+  }
+
+  private boolean hadOneHub(RetentionRule rule) {
+    return before.stream()
+        .anyMatch(
+            old ->
+                old.needsOneHubByDefault()
+                    && old.role().equals(rule.role())
+                    && old.collection().equals(rule.collection()));
+  }
+
+  private static Collection<Long> groupSizes(Layout layout) {
+    return layout.hubs().stream()
+        .collect(Collectors.groupingBy(Hub::group, Collectors.counting()))
+        .values();
+  }
+
+  /** Names the collections that devices remove after one of several hubs has confirmed them. */
+  static List<String> warnings(Layout layout) {
+    return layout.retention().stream()
+        .filter(rule -> rule.needsOneHubByDefault() && Collections.max(groupSizes(layout)) > 1)
+        .map(RetentionRule::collection)
+        .distinct()
+        .map(
+            collection ->
+                "Devices evict or cut "
+                    + collection
+                    + " as soon as one hub has confirmed it, so the death of that hub can lose data. Add `confirmations: 2` to its retention rules, or `confirmations: 1` to accept this.")
+        .toList();
+  }
+
+  /**
+   * Throws INVALID_ARGUMENT if a type gets a key that members cannot apply to evicted documents.
+   */
+  void requireNoNewKey(Definitions old, Definitions next) {
+    for (RetentionRule rule : before) {
+      RetentionPolicy policy = rule.sample(rule.role().equals(Hub.ROLE) ? 0 : rule.keepersMin());
+      if (policy.evicts()
+          && !policy.options().contains(RetentionPolicy.Option.WRITE_ONCE)
+          && !hasKey(old, rule.collection())
+          && hasKey(next, rule.collection())) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT,
+            rule.collection()
+                + " cannot get a @key while members evict it, because a write of an evicted document's key would create it again. First apply the file without its retention rules, and bring the documents back with `p2p document sync --filter`. Or first add `writeOnce: true` if none is written again");
+      }
+    }
+  }
+
+  private static boolean hasKey(Definitions definitions, String collection) {
+    return definitions.active().stream()
+        .anyMatch(it -> it.name().equals(collection) && it.identity().hasKey());
+  }
+}

@@ -1,0 +1,111 @@
+package io.defradb.replication.gate.reader;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.PeerView;
+import io.defradb.replication.gate.digest.ChainCodec;
+import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.replication.gate.scope.Scope;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A page of the documents that a peer has written, with its own last commits as their heads. A
+ * device finds its evicted documents by it although its flow only goes up. The filter is not tested
+ * on a document that another node has changed since, because the peer may not learn the values.
+ *
+ * @param next the DocID at which the next page begins; {@code null} at the end
+ */
+public record WrittenDocuments(List<ChainHeads> documents, @Nullable DocId next) {
+  /** The greatest number of documents that a request names. */
+  public static final int DOCUMENTS_MAX = 256;
+
+  private static final int EXAMINED_MAX = 16_384;
+
+  /** The commits of a document that are searched for those of the peer. */
+  private static final int SEARCHED_MAX = 64;
+
+  /**
+   * Reads a page.
+   *
+   * @param docIds the only documents to examine; empty = all from {@code from}
+   */
+  public static WrittenDocuments read(
+      PeerView view, String collectionId, String filter, DocId from, List<DocId> docIds) {
+    CollectionVersion collection =
+        view.collection(collectionId)
+            .orElseThrow(
+                () ->
+                    new DefraException(
+                        ErrorCode.COLLECTION_NOT_FOUND,
+                        "the peer lacks the collection, or no flow exchanges it with this node"));
+    CommitReader commits = view.transaction().commits();
+    Scope matching = view.requested(collection, filter);
+    List<DocId> examined = new ArrayList<>(docIds.stream().limit(DOCUMENTS_MAX).toList());
+    if (docIds.isEmpty()) {
+      commits.scanHeads(
+          collection,
+          from,
+          null,
+          (docId, heads) -> examined.add(docId) && examined.size() <= EXAMINED_MAX);
+    }
+    List<ChainHeads> listed = new ArrayList<>();
+    for (int i = 0; i < examined.size(); i++) {
+      DocId docId = examined.get(i);
+      if (i == EXAMINED_MAX || listed.size() == DOCUMENTS_MAX) {
+        DocId rounded = ChainHeads.roundDown(docId); // so that it names no document
+        return new WrittenDocuments(
+            listed, rounded.compareTo(examined.get(i - 1)) > 0 ? rounded : docId);
+      }
+      List<Cid> heads =
+          commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
+      List<Cid> own = ownHeads(view, heads);
+      if (!own.isEmpty()
+          && (!own.containsAll(heads) || matching.contains(docId))
+          && view.mayName(collectionId, docId)) {
+        listed.add(new ChainHeads(docId, own));
+      }
+    }
+    return new WrittenDocuments(listed, null);
+  }
+
+  private static List<Cid> ownHeads(PeerView view, List<Cid> heads) {
+    List<Cid> own = new ArrayList<>();
+    Set<Cid> seen = new HashSet<>(heads);
+    Deque<Cid> open = new ArrayDeque<>(heads);
+    for (int i = 0; i < SEARCHED_MAX && !open.isEmpty(); i++) {
+      Cid commit = open.remove();
+      LogEntry entry = view.transaction().commits().entry(commit).orElse(null);
+      if (entry != null && view.hasContributed(entry)) {
+        own.add(commit);
+      } else if (entry != null) {
+        entry.heads().stream().filter(seen::add).forEach(open::add);
+      }
+    }
+    return own;
+  }
+
+  /** Encodes the page. */
+  public ByteSink write(ByteSink out) {
+    ChainCodec.write(out, documents);
+    ChainCodec.write(out, next);
+    return out;
+  }
+
+  /** Decodes a page. Throws a {@code DefraException} if it is malformed. */
+  public static WrittenDocuments decode(ByteSource in) {
+    return new WrittenDocuments(ChainCodec.chains(in), ChainCodec.end(in));
+  }
+}

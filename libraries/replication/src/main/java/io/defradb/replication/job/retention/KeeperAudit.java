@@ -1,0 +1,191 @@
+package io.defradb.replication.job.retention;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.keeper.Claim;
+import io.defradb.db.keeper.Confirmation;
+import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.EvictionAudit;
+import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.host.ConnectionListener;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.protocol.keeper.KeeperClient;
+import io.defradb.replication.protocol.keeper.KeeperRequest;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.IntStream;
+
+/**
+ * Asks each keeper that connects whether it was restored, and runs the {@link EvictionAudit}s that
+ * are due. It repeats them while documents are missing, because another node may bring these back
+ * to a keeper. Thread-safe.
+ */
+public final class KeeperAudit implements ConnectionListener {
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(20), Duration.ofHours(6));
+
+  private final Host host;
+  private final Database database;
+  private final Executor workers;
+  private final KeeperConfirmations confirmations;
+  private final Task task;
+
+  /** The connected peers that were not asked yet. */
+  private final Set<PeerId> arrived = ConcurrentHashMap.newKeySet();
+
+  /** Whether this node has no keeper, so that connections are no reason to run. */
+  private volatile boolean isIdle;
+
+  public KeeperAudit(Host host, Database database, Scheduler scheduler) {
+    this.host = host;
+    this.database = database;
+    this.workers = scheduler.workers();
+    this.task = scheduler.task("Confirming evicted documents again", BACKOFF, this::run);
+    this.confirmations = new KeeperConfirmations(host, database, workers, this::request);
+  }
+
+  KeeperConfirmations confirmations() {
+    return confirmations;
+  }
+
+  /** Runs the audits that are due. Does not block. */
+  public void request() {
+    isIdle = false;
+    task.resetBackoff();
+    task.request();
+  }
+
+  /** Has the keepers confirm all evicted documents again. Writes the store. */
+  public void repeatAll() {
+    ConflictRetry.OWN.commit(
+        database,
+        transaction ->
+            transaction.catalog().active().stream()
+                .map(collection -> new RetentionRecords(transaction, collection))
+                .filter(records -> !records.keepers().isEmpty())
+                .forEach(records -> records.voidConfirmations("a keeper lacks documents")));
+    request();
+  }
+
+  @Override
+  public void identified(Connection connection, Set<String> protocols) {
+    if (!isIdle && protocols.contains(KeeperRequest.PROTOCOL)) {
+      arrived.add(connection.remotePeer());
+      task.requestUrgently(Duration.ZERO);
+    }
+  }
+
+  private CompletionStage<Outcome> run() {
+    return probeArrived()
+        .thenComposeAsync(
+            isProbeOpen -> {
+              CompletionStage<Boolean> all = CompletableFuture.completedFuture(isProbeOpen);
+              for (EvictionAudit audit : EvictionAudit.due(database)) {
+                all =
+                    all.thenComposeAsync(
+                        before -> pass(audit, new HashSet<>()).thenApply(now -> before || now),
+                        workers);
+              }
+              return all;
+            },
+            workers)
+        .thenApply(isRepeated -> isRepeated ? Outcome.RETRY : Outcome.DONE);
+  }
+
+  /** Returns whether a keeper has not responded. */
+  private CompletionStage<Boolean> probeArrived() {
+    Set<PeerId> peers = Set.copyOf(arrived);
+    arrived.removeAll(peers);
+    CompletionStage<Boolean> isOpen = CompletableFuture.completedFuture(false);
+    isIdle = true;
+    try (Transaction transaction = database.begin(true)) {
+      for (CollectionVersion collection : transaction.catalog().active()) {
+        String id = collection.collectionId();
+        for (String name : new RetentionRecords(transaction, collection).keepers()) {
+          isIdle = false;
+          PeerAddresses keeper = KeeperClient.parse(name);
+          if (peers.contains(keeper.id())
+              && host.isConnected(keeper.id())
+              && KeeperConfirmations.hasConfirmed(transaction, keeper.id(), id)) {
+            isOpen = isOpen.thenCombine(probe(keeper, id), Boolean::logicalOr);
+          }
+        }
+      }
+    }
+    return isOpen;
+  }
+
+  private CompletionStage<Boolean> probe(PeerAddresses keeper, String collectionId) {
+    return confirmations
+        .ask(keeper, new ConfirmationRequest(collectionId, "", true, List.of()), false)
+        .thenApply(response -> !response.blockingReason().isEmpty() && arrived.add(keeper.id()));
+  }
+
+  /**
+   * Continues an audit, and returns whether it must be repeated.
+   *
+   * @param silent the keepers that have not responded in this pass
+   */
+  private CompletionStage<Boolean> pass(EvictionAudit audit, Set<PeerId> silent) {
+    if (!audit.hasNext()) {
+      return CompletableFuture.completedFuture(audit.finish());
+    }
+    List<Claim> claims = audit.next();
+    List<PeerAddresses> keepers =
+        new KeeperClient(host)
+            .connectedFirst(audit.keepers()).stream().map(KeeperClient::parse).toList();
+    CompletionStage<List<Claim>> lacking = CompletableFuture.completedFuture(claims);
+    for (PeerAddresses keeper : keepers) {
+      lacking = lacking.thenComposeAsync(open -> ask(keeper, audit, open, silent), workers);
+    }
+    return lacking.thenComposeAsync(
+        open -> {
+          if (!open.isEmpty() && silent.size() == keepers.size()) {
+            return CompletableFuture.completedFuture(true);
+          }
+          boolean isFinal =
+              audit.currentKeepers().stream()
+                  .noneMatch(name -> silent.contains(KeeperClient.parse(name).id()));
+          audit.record(claims, Set.copyOf(open), isFinal);
+          return pass(audit, silent);
+        },
+        workers);
+  }
+
+  /** Returns the claims that a keeper does not confirm. */
+  private CompletionStage<List<Claim>> ask(
+      PeerAddresses keeper, EvictionAudit audit, List<Claim> claims, Set<PeerId> silent) {
+    if (claims.isEmpty() || silent.contains(keeper.id())) {
+      return CompletableFuture.completedFuture(claims);
+    }
+    return confirmations
+        .ask(keeper, new ConfirmationRequest(audit.collectionId(), "", false, claims), false)
+        .thenApply(
+            response -> {
+              if (response.verdicts().isEmpty()) {
+                silent.add(keeper.id());
+                return claims;
+              }
+              return IntStream.range(0, claims.size())
+                  .filter(
+                      i -> response.verdicts().get(i).progress() == Confirmation.Progress.MISSING)
+                  .mapToObj(claims::get)
+                  .toList();
+            });
+  }
+}
