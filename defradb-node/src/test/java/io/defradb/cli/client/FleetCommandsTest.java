@@ -9,6 +9,7 @@ import io.defradb.cli.command.Console;
 import io.defradb.cli.command.Dispatcher;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.command.Group;
+import io.defradb.text.ControlCharacters;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -122,6 +123,43 @@ class FleetCommandsTest {
     var root = new Group("defradb", "", List.of(Flag.text("url", "")), () -> List.of(fleet));
     int exit = new Dispatcher(root).run(console, words.toArray(String[]::new));
     return new Ran(exit, out.toString(UTF_8), err.toString(UTF_8));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"equal, 0", "different, 1", "unverified, 2"})
+  void givenTheResultOfACheck_thenItIsPrintedAndDecidesTheExitCode(String result, int exit) {
+    responses.put(
+        "check",
+        """
+        {"result":"%s","counts":{"lost":0,"missing":3},"repaired":1,"comparisons":[
+         {"member":"pump","hub":"hub-a","collection":"Note","documents":9,"result":"different",
+          "counts":{"lost":0,"missing":3},"repaired":1,
+          "findings":[{"docId":"bae-1","kind":"missing","at":["hub-a"],"detail":"a\\nb"}],
+          "unverified":[{"cause":"failed","detail":"a reason"}]}]}
+        """
+            .formatted(result));
+
+    Ran ran = run("check --repair --member pump --label site=north -c Note --limit 1");
+
+    assertThat(ran.exit()).isEqualTo(exit);
+    assertThat(ran.out().lines())
+        .containsExactly(
+            "pump and hub-a, Note: different (documents: 9, missing: 3, repaired: 1)",
+            "  bae-1  missing at hub-a: " + ControlCharacters.escape("a\nb"),
+            "  and 2 more; --limit lists them",
+            "  not verified: a reason",
+            "Comparisons: 1 different. Documents missing: 3, repaired: 1.");
+    assertThat(requests)
+        .containsExactly(
+            "check {\"members\":[\"pump\"],\"labels\":{\"site\":\"north\"},"
+                + "\"collections\":[\"Note\"],\"repair\":true,\"limit\":1}");
+  }
+
+  @Test
+  void givenACheckThatTheNodeRejects_thenItsExitCodeIsNotThatOfADifference() {
+    strandingRequests.set(1);
+
+    assertThat(run("check").exit()).isEqualTo(2);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.AccountEntry;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Confirmation;
@@ -319,6 +320,39 @@ class FleetCheckTest {
           .extracting(DocumentDifference::docId)
           .isEqualTo(lost);
     }
+  }
+
+  @Test
+  void
+      givenAHubThatLosesEvictedDocumentsUnnoticed_thenThePeriodicCheckPutsThemIntoTheAccountOnce() {
+    start("up" + BY_SITE, "retention: [{collection: Note, evictAfter: 5s, confirmations: 1}]");
+    SimulatedMember north = join("north", "north");
+    write(north, "north", 3);
+    settle();
+
+    lose(hub);
+    north.kill();
+    north.start();
+    settle();
+    assertThat(north.replication().account().count(AccountEntry.State.LOST)).isEqualTo(3);
+
+    assertThat(check().count(Kind.LOST)).isEqualTo(3);
+    settle();
+    assertThat(north.replication().account().count(AccountEntry.State.LOST)).isEqualTo(3);
+  }
+
+  @Test
+  void givenAFlowDown_whenTheHubHasLostDocuments_thenTheDeviceReturnsThem() {
+    start("down" + BY_SITE, "");
+    join("north", "north");
+    write(hub, "north", 3);
+    settle();
+
+    lose(hub);
+
+    assertThat(report(check(), "north").counts()).isEqualTo(Map.of(Kind.MISSING, 3L));
+    assertEqual(repair());
+    assertThat(count(hub)).isEqualTo(3);
   }
 
   @Test

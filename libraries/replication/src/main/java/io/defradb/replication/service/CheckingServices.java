@@ -28,6 +28,7 @@ final class CheckingServices {
             pushing.replicators,
             followed,
             receiving.used::subscribed,
+            pushing.audit::repeatAll,
             context.clock());
     checks = new PeerChecks(parts);
     comparison = new PeerComparison(parts, checks, receiving.headExchange);

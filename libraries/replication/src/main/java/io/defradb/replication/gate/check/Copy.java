@@ -115,6 +115,12 @@ public final class Copy {
     return presence == Presence.EVICTED && marker != null && marker.isDelivered();
   }
 
+  /** Returns whether the account has the document as evicted and lost. */
+  public boolean isKnownLost() {
+    Eviction marker = forgotten.eviction();
+    return marker != null && marker.custody() == Eviction.Custody.LOST;
+  }
+
   /** Returns when the document was last changed, evicted or erased; empty if that is not known. */
   public Optional<Instant> time(String collectionId) {
     return switch (presence) {

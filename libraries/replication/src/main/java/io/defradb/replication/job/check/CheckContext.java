@@ -20,6 +20,7 @@ import java.util.function.Function;
  *
  * @param fetcher fetches documents, unless this node has evicted them
  * @param usedDocuments returns the documents that are subscribed because this node has used them
+ * @param auditKeepers puts the evicted documents that no keeper has into the account
  */
 public record CheckContext(
     Gate gate,
@@ -30,6 +31,7 @@ public record CheckContext(
     Replicators replicators,
     FollowedPeers followed,
     Function<Transaction, List<DocId>> usedDocuments,
+    Runnable auditKeepers,
     InstantSource clock) {
 
   Host host() {

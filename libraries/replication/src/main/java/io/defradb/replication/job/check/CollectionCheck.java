@@ -63,6 +63,7 @@ final class CollectionCheck {
 
   private long documents;
   private long named;
+  private boolean hasNewLoss;
 
   /** What a check reads before it compares. */
   private record Start(@Nullable Cid since, OtherKeepers keepers) {}
@@ -100,7 +101,7 @@ final class CollectionCheck {
             start ->
                 examine(List.copyOf(used), start.keepers)
                     .thenCompose(any -> compare(start))
-                    .thenApply(any -> finish()));
+                    .thenApplyAsync(any -> finish(), context.gate().workers()));
   }
 
   private void notePeer(Inquiry.Response response) {
@@ -280,6 +281,7 @@ final class CollectionCheck {
   private void count(Verdict verdict) {
     Verdict.Lack lack = Objects.requireNonNull(verdict.gravest());
     Finding finding = verdict.describe(lack);
+    hasNewLoss |= verdict.isLostThere() && !verdict.own().isKnownLost();
     Finding notShown = unapplied.remove(finding.docId());
     tally.add(notShown == null ? finding : UnappliedChanges.withHeads(notShown, finding.there()));
     Cause cause = lack.cause();
@@ -294,6 +296,9 @@ final class CollectionCheck {
 
   private CheckReport finish() {
     unapplied.values().forEach(tally::add);
+    if (hasNewLoss) {
+      context.auditKeepers().run();
+    }
     return tally.report(collection.name(), documents);
   }
 }

@@ -61,6 +61,7 @@ final class OwnDocuments {
       boolean isReceived,
       Transit.Stage stage,
       boolean isInKafka,
+      boolean isKnownLost,
       long ageSeconds) {}
 
   /** Prepares the decisions. Throws if the collection is unknown, or a filter does not fit it. */
@@ -197,6 +198,7 @@ final class OwnDocuments {
         isReceived,
         isStored && duty != Duty.UNSENT ? pushes.of(docId, copy.seq()) : Transit.Stage.DONE,
         copy.isInKafka(),
+        copy.isKnownLost(),
         copy.time(collection.collectionId()).map(it -> Copy.ageSeconds(it, now)).orElse(0L));
   }
 
