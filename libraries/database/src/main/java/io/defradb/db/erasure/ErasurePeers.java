@@ -3,6 +3,8 @@ package io.defradb.db.erasure;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Gives erasure access to other nodes. The defaults are those of a database whose replication is
@@ -17,15 +19,16 @@ public interface ErasurePeers {
    *
    * @param name its name in the fleet; empty outside a fleet
    * @param blockingReason why it cannot confirm an order; empty if it can
+   * @param hasLeft whether it can no longer connect, like a revoked member of a fleet
    */
-  record Node(String peerId, String name, String blockingReason) {
+  record Node(String peerId, String name, String blockingReason, boolean hasLeft) {
     /** The blocking reason of a node without the protocol. */
     public static final String NOT_CAPABLE =
         "it is a Go node, or older than version 0.2: it keeps its copy";
 
     /** Returns a node outside a fleet. */
     public static Node of(String peerId, boolean isCapable) {
-      return new Node(peerId, "", isCapable ? "" : NOT_CAPABLE);
+      return new Node(peerId, "", isCapable ? "" : NOT_CAPABLE, false);
     }
   }
 
@@ -41,10 +44,18 @@ public interface ErasurePeers {
         : "a member of a fleet issues orders only while its network is running";
   }
 
-  /** Returns the other nodes from which this node expects receipts. */
+  /** Returns all other nodes that this node knows. */
   default List<Node> nodes(Transaction transaction) {
     return new PeerRecords(transaction.local())
         .known().entrySet().stream().map(peer -> Node.of(peer.getKey(), peer.getValue())).toList();
+  }
+
+  /**
+   * Returns the IDs of the other nodes that have had documents of an order or may have had them, as
+   * far as this node knows; empty if it cannot tell, so that any node may have had them.
+   */
+  default Optional<Set<String>> holders(Transaction transaction, OrderTraces traces) {
+    return Optional.empty();
   }
 
   default boolean isConnected(String peerId) {
@@ -56,4 +67,7 @@ public interface ErasurePeers {
 
   /** Reports that orders may be accepted that were not before. Does not block. */
   default void trustChanged() {}
+
+  /** Reports that a peer was forgotten, which may be connected. Does not block. */
+  default void forgotten(String peerId) {}
 }

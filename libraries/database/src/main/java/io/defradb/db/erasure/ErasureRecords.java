@@ -7,6 +7,9 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes orders and receipts in a transaction. The layout is in {@code
@@ -17,6 +20,7 @@ public record ErasureRecords(LocalState local) {
   private static final String RECEIPT = "r";
   private static final String WAITING = "w";
   private static final String APPLIED = "a";
+  private static final String HOLDERS = "h";
 
   /** Returns the journal whose records are {@link AcceptedOrder}s. */
   public Journal orders() {
@@ -44,6 +48,22 @@ public record ErasureRecords(LocalState local) {
     orders().put(key(ORDER + id), order.write(new ByteSink()).toBytes());
     local.put(Space.ERASURE, key(WAITING + id), new byte[0]);
     local.delete(Space.ERASURE, key(APPLIED + id));
+  }
+
+  /** Returns the IDs of the nodes that may have had an order's documents; empty if any may. */
+  Optional<Set<String>> holders(String id) {
+    return read(HOLDERS + id).map(in -> new TreeSet<>(in.list(ByteSource::text)));
+  }
+
+  /** Stores the {@link #holders}; {@code null} = any node. */
+  void setHolders(String id, @Nullable Set<String> holders) {
+    if (holders == null) {
+      local.delete(Space.ERASURE, key(HOLDERS + id));
+    } else {
+      var out = new ByteSink().varint(holders.size());
+      holders.forEach(out::text);
+      local.put(Space.ERASURE, key(HOLDERS + id), out.toBytes());
+    }
   }
 
   /** Returns the IDs of the orders that this node has not completed. */

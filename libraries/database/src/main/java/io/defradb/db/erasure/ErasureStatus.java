@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * The progress of an order, as far as this node knows.
  *
  * @param signer the peer ID of the node that has issued the order
- * @param nodes this node first
+ * @param nodes this node, followed by the nodes that have had the documents or may have had them
  * @param consumers the consumers of this node's change feed, and whether each has read the erasure
  */
 public record ErasureStatus(
@@ -27,7 +27,14 @@ public record ErasureStatus(
     /** The node keeps documents, because it does not accept the order. */
     REJECTED,
     /** The node cannot confirm. */
-    UNSUPPORTED
+    UNSUPPORTED,
+    /** The node has not confirmed, and the operator no longer waits for it. */
+    FORGOTTEN;
+
+    /** Returns whether an order does not wait for a node in this state. */
+    boolean isSettled() {
+      return this == CONFIRMED || this == NO_COPY || this == FORGOTTEN;
+    }
   }
 
   /**
@@ -40,10 +47,9 @@ public record ErasureStatus(
   public record Node(
       String peerId, String name, State state, @Nullable Instant time, String detail) {}
 
-  /** Returns whether no known node has a copy, and all consumers have read the erasure. */
+  /** Returns whether only forgotten nodes may have a copy, and all consumers know the erasure. */
   public boolean isComplete() {
     return !consumers.containsValue(false)
-        && nodes.stream()
-            .allMatch(node -> node.state == State.CONFIRMED || node.state == State.NO_COPY);
+        && nodes.stream().allMatch(node -> node.state.isSettled());
   }
 }

@@ -14,11 +14,14 @@ import io.defradb.logging.Loggers;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 
 /** Issues orders to erase documents from all nodes, and reports their progress. Thread-safe. */
 public final class Erasures {
   private static final Logger LOG = Loggers.get("db");
+  private static final int PAGE = 100;
 
   private final StoreDatabase database;
   private final Feed feed;
@@ -117,10 +120,11 @@ public final class Erasures {
       }
     }
     String id = order.id();
+    Optional<Set<String>> holders = processor.findHolders(own(order));
     processor.write(
         transaction -> {
           new ErasureRate(transaction.local()).acquire(order.docIds().size(), order.time());
-          return OrderProcessor.store(transaction, id, own(order));
+          return OrderProcessor.store(transaction, own(order), holders.orElse(null));
         });
     database.sync();
     LOG.atInfo()
@@ -216,10 +220,40 @@ public final class Erasures {
     peers.trustChanged();
   }
 
-  /** Ends the trust in a peer, and expects no receipts until it connects. Throws KEY_NOT_FOUND. */
+  /**
+   * Ends the trust in a peer, and stops waiting for its receipts. Later orders wait for it only if
+   * it is still a member of the fleet, or connects again. Throws KEY_NOT_FOUND.
+   */
   public void forget(String peerId) {
-    if (!processor.write(transaction -> new PeerRecords(transaction.local()).forget(peerId))) {
+    if (!isKnown(peerId)) {
       throw new DefraException(ErrorCode.KEY_NOT_FOUND, "the peer is not known", "Peer", peerId);
     }
+    processor.write(
+        transaction -> {
+          new PeerRecords(transaction.local()).forget(peerId, transaction.log().newestSeq());
+          return true;
+        });
+    peers.forgotten(peerId);
+    LOG.atInfo().addKeyValue("Peer", peerId).log("Erasures no longer wait for a peer");
+  }
+
+  /** Returns whether this node knows a peer, or the status of any order names it. */
+  private boolean isKnown(String peerId) {
+    try (Transaction transaction = database.begin(true)) {
+      if (new PeerRecords(transaction.local()).isTrusted(peerId)
+          || peers.nodes(transaction).stream().anyMatch(node -> node.peerId().equals(peerId))) {
+        return true;
+      }
+    }
+    for (List<ErasureStatus> page = list("", PAGE);
+        !page.isEmpty();
+        page = list(page.get(page.size() - 1).order().id(), PAGE)) {
+      if (page.stream()
+          .flatMap(status -> status.nodes().stream().skip(1))
+          .anyMatch(node -> node.peerId().equals(peerId))) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -10,11 +10,17 @@ import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the orders that this node accepts, and stores receipts. An order is stored before any
@@ -22,7 +28,6 @@ import java.util.function.Supplier;
  */
 public final class OrderProcessor {
   private static final int ORDERS_AT_ONCE = 1_000;
-  private static final int RECEIPT_PEERS_MAX = 1_024;
 
   private final StoreDatabase database;
   private final Reclaimer reclaimer;
@@ -52,14 +57,46 @@ public final class OrderProcessor {
    */
   public void accept(AcceptedOrder accepted) {
     String id = accepted.order().id();
-    if (write(transaction -> store(transaction, id, accepted))) {
+    Optional<Set<String>> holders = findHolders(accepted);
+    if (write(transaction -> store(transaction, accepted, holders.orElse(null)))) {
       peers.get().journalChanged();
     }
     apply(id);
   }
 
-  /** Stores an order, and returns whether it is accepted for more documents than before. */
-  static boolean store(Transaction transaction, String id, AcceptedOrder accepted) {
+  /**
+   * Finds the nodes that may have had the documents that an order has not erased from this node
+   * yet; empty if any node may. The documents' histories are needed for that, so call it first.
+   */
+  Optional<Set<String>> findHolders(AcceptedOrder accepted) {
+    ErasureOrder order = accepted.order();
+    try (Transaction transaction = database.begin(true)) {
+      BitSet open = order.all();
+      new ErasureRecords(transaction.local())
+          .order(order.id())
+          .ifPresent(known -> open.andNot(known.accepted()));
+      return findHolders(
+          transaction, OrderTraces.read(transaction, order, open, accepted.signed().isOwn()));
+    }
+  }
+
+  private Optional<Set<String>> findHolders(Transaction transaction, OrderTraces traces) {
+    ErasurePeers network = peers.get();
+    Optional<Set<String>> holders = network.holders(transaction, traces).map(TreeSet::new);
+    if (!traces.documents().isEmpty()) {
+      holders.ifPresent(found -> found.add(network.self()));
+    }
+    return holders;
+  }
+
+  /**
+   * Stores an order, and returns whether it is accepted for more documents than before.
+   *
+   * @param holders the result of {@link #findHolders}; {@code null} = any node
+   */
+  static boolean store(
+      Transaction transaction, AcceptedOrder accepted, @Nullable Set<String> holders) {
+    String id = accepted.order().id();
     var records = new ErasureRecords(transaction.local());
     AcceptedOrder known =
         records.order(id).orElse(new AcceptedOrder(accepted.signed(), new BitSet()));
@@ -68,6 +105,12 @@ public final class OrderProcessor {
     if (all.equals(known.accepted())) {
       return false;
     }
+    Optional<Set<String>> earlier =
+        known.accepted().isEmpty() ? Optional.of(new TreeSet<>()) : records.holders(id);
+    if (holders != null) {
+      earlier.ifPresent(found -> found.addAll(holders));
+    }
+    records.setHolders(id, holders == null ? null : earlier.orElse(null));
     records.putOrder(id, new AcceptedOrder(known.signed(), all));
     return true;
   }
@@ -148,18 +191,41 @@ public final class OrderProcessor {
   public Receipt receipt(Transaction transaction, ErasureOrder order, BitSet accepted) {
     BitSet others = order.all();
     others.andNot(accepted);
-    SortedMap<String, Boolean> known = new TreeMap<>();
-    for (ErasurePeers.Node node : peers.get().nodes(transaction)) {
-      if (node.name().isEmpty() && known.size() < RECEIPT_PEERS_MAX) {
-        known.put(node.peerId(), node.blockingReason().isEmpty());
-      }
-    }
+    Optional<Set<String>> holders =
+        accepted.isEmpty()
+            ? findHolders(transaction, OrderTraces.read(transaction, order, others, false))
+            : new ErasureRecords(transaction.local()).holders(order.id());
     return new Receipt(
         order.id(),
         clock.instant(),
         others.cardinality(),
         countKept(transaction, order.collectionId(), order.select(others)),
-        known);
+        named(transaction, holders.orElse(null)));
+  }
+
+  /**
+   * Returns the holders for a receipt. If they are too many, the nodes that have left come first,
+   * because a reader then expects all current nodes.
+   *
+   * @param holders {@code null} = any node
+   */
+  private SortedMap<String, Boolean> named(Transaction transaction, @Nullable Set<String> holders) {
+    Map<String, ErasurePeers.Node> nodes = new TreeMap<>();
+    if (holders != null) {
+      holders.forEach(peer -> nodes.put(peer, ErasurePeers.Node.of(peer, true)));
+    }
+    peers.get().nodes(transaction).stream()
+        .filter(node -> holders == null ? node.name().isEmpty() : holders.contains(node.peerId()))
+        .forEach(node -> nodes.put(node.peerId(), node));
+    SortedMap<String, Boolean> named = new TreeMap<>();
+    nodes.values().stream()
+        .sorted(Comparator.comparing(node -> !node.hasLeft()))
+        .limit(Receipt.PEERS_MAX)
+        .forEach(
+            node ->
+                named.put(
+                    node.peerId(), !node.blockingReason().equals(ErasurePeers.Node.NOT_CAPABLE)));
+    return named;
   }
 
   /** Counts the documents that this node has, or has evicted after its readers got them. */

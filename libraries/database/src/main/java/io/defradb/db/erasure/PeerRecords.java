@@ -4,8 +4,13 @@ import static io.defradb.db.erasure.ErasureRecords.key;
 
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -18,6 +23,18 @@ public record PeerRecords(LocalState local) {
   private static final String TRUSTED = "t";
   private static final String POSITION = "p";
   private static final String RESTORED = "s";
+  private static final String FORGOTTEN = "f";
+
+  /** The last contact of a peer that is connected, or was when the node stopped. */
+  public static final long CONNECTED = -1;
+
+  /**
+   * A peer that was connected.
+   *
+   * @param isCapable whether it understands orders
+   * @param lastSeq the end of the log when it was last connected, or {@link #CONNECTED}
+   */
+  public record Contact(boolean isCapable, long lastSeq) {}
 
   /** Returns the nodes that were connected at any time, and whether each understands orders. */
   public SortedMap<String, Boolean> known() {
@@ -30,23 +47,54 @@ public record PeerRecords(LocalState local) {
     return local.get(Space.ERASURE, key(KNOWN + peer)) != null;
   }
 
-  /** Returns whether {@link #putKnown} would change anything. */
-  public boolean isNews(String peer, boolean isCapable) {
-    byte[] stored = local.get(Space.ERASURE, key(KNOWN + peer));
-    return stored == null
-        ? local.count(Space.ERASURE, key(KNOWN)) < KNOWN_MAX
-        : (stored[0] != 0) != isCapable;
+  public Optional<Contact> contact(String peer) {
+    return Optional.ofNullable(local.get(Space.ERASURE, key(KNOWN + peer)))
+        .map(PeerRecords::decodeContact);
   }
 
-  public void putKnown(String peer, boolean isCapable) {
-    local.put(Space.ERASURE, key(KNOWN + peer), new byte[] {(byte) (isCapable ? 1 : 0)});
+  private static Contact decodeContact(byte[] stored) {
+    var in = new ByteSource(stored);
+    return new Contact(in.octet() != 0, in.isAtEnd() ? CONNECTED : in.varint());
   }
 
-  /** Removes everything about a peer, and returns whether it was known or trusted. */
-  boolean forget(String peer) {
-    boolean existed = isTrusted(peer) || isKnown(peer);
+  /** Returns the contacts of all known peers. */
+  public SortedMap<String, Contact> contacts() {
+    SortedMap<String, Contact> contacts = new TreeMap<>();
+    list(KNOWN).forEach(entry -> contacts.put(peer(entry), decodeContact(entry.value())));
+    return contacts;
+  }
+
+  /** Returns whether no further peer can be remembered. */
+  public boolean isFull() {
+    return local.count(Space.ERASURE, key(KNOWN)) >= KNOWN_MAX;
+  }
+
+  public void putContact(String peer, Contact contact) {
+    var out = new ByteSink().bool(contact.isCapable);
+    if (contact.lastSeq != CONNECTED) {
+      out.varint(contact.lastSeq);
+    }
+    local.put(Space.ERASURE, key(KNOWN + peer), out.toBytes());
+  }
+
+  /** Returns the known peers that were connected when the log had an entry, or later. */
+  public Set<String> connectedSince(long seq) {
+    SortedMap<String, Contact> contacts = contacts();
+    contacts.values().removeIf(contact -> contact.lastSeq != CONNECTED && contact.lastSeq < seq);
+    return contacts.keySet();
+  }
+
+  /** Removes everything about a peer, and notes the end of the log at this time. */
+  void forget(String peer, long seq) {
     List.of(KNOWN, TRUSTED, POSITION).forEach(it -> local.delete(Space.ERASURE, key(it + peer)));
-    return existed;
+    local.put(Space.ERASURE, key(FORGOTTEN + peer), new ByteSink().varint(seq).toBytes());
+  }
+
+  /** Returns the forgotten peers, each with the end of the log when it was forgotten. */
+  Map<String, Long> forgotten() {
+    Map<String, Long> forgotten = new TreeMap<>();
+    list(FORGOTTEN).forEach(it -> forgotten.put(peer(it), new ByteSource(it.value()).varint()));
+    return forgotten;
   }
 
   /** Returns the peers whose orders the operator accepts for all documents. */
@@ -82,6 +130,9 @@ public record PeerRecords(LocalState local) {
   public void setRestored(boolean isRestored) {
     if (isRestored) {
       local.put(Space.ERASURE, key(RESTORED), new byte[0]);
+      // Any peer may have been connected after the backup, and have documents that return later.
+      known()
+          .forEach((peer, isCapable) -> putContact(peer, new Contact(isCapable, Long.MAX_VALUE)));
     } else {
       local.delete(Space.ERASURE, key(RESTORED));
     }

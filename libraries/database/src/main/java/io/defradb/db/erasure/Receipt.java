@@ -13,10 +13,14 @@ import java.util.TreeMap;
  *
  * @param unaccepted the number of documents for which the node does not accept the order
  * @param kept the number of unaccepted documents that the node still stores
- * @param peers the node's own peers outside a fleet, and whether each understands orders
+ * @param peers the nodes that have had the documents or may have had them, as far as this node
+ *     knows, and whether each understands orders. The node itself is among them if it has had any
  */
 public record Receipt(
     String orderId, Instant time, int unaccepted, int kept, SortedMap<String, Boolean> peers) {
+  /** The limit of peers. A receipt with so many stands for further nodes. */
+  static final int PEERS_MAX = 1_024;
+
   /** Copies the map. */
   public Receipt {
     peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));

@@ -5,19 +5,26 @@ import io.defradb.db.erasure.ErasureStatus.Node;
 import io.defradb.db.erasure.ErasureStatus.State;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Derives the status of orders from their receipts and from the known nodes. Not thread-safe. */
 final class StatusReader {
   private final Transaction transaction;
   private final ErasureRecords records;
   private final ErasurePeers peers;
-  private final List<ErasurePeers.Node> known;
+  private final Map<String, ErasurePeers.Node> known = new LinkedHashMap<>();
+  private final Map<String, Long> forgotten;
   private final List<FeedConsumer> consumers;
   private final String blockingReason;
 
@@ -30,7 +37,8 @@ final class StatusReader {
     this.transaction = transaction;
     this.records = new ErasureRecords(transaction.local());
     this.peers = peers;
-    this.known = peers.nodes(transaction);
+    peers.nodes(transaction).forEach(node -> known.put(node.peerId(), node));
+    this.forgotten = new PeerRecords(transaction.local()).forgotten();
     this.consumers = consumers;
     this.blockingReason = blockingReason;
   }
@@ -47,29 +55,63 @@ final class StatusReader {
         own == null || records.isWaiting(id)
             ? new Node(peers.self(), "this node", State.PENDING, null, blockingReason)
             : confirmed(peers.self(), "this node", own, signer));
-    for (ErasurePeers.Node node : expected(receipts)) {
+    long appliedSeq = records.appliedSeq(id).orElse(Long.MAX_VALUE);
+    for (ErasurePeers.Node node : holders(id, signer, own, receipts)) {
       Receipt receipt = receipts.get(node.peerId());
-      nodes.add(
+      Node found =
           receipt == null
               ? unconfirmed(node)
-              : confirmed(node.peerId(), node.name(), receipt, signer));
+              : confirmed(node.peerId(), node.name(), receipt, signer);
+      nodes.add(
+          !found.state().isSettled() && isForgotten(node, appliedSeq)
+              ? new Node(
+                  node.peerId(), node.name(), State.FORGOTTEN, null, "it may still have a copy")
+              : found);
     }
-    return new ErasureStatus(order, signer, nodes, consumers(order, id));
+    return new ErasureStatus(order, signer, nodes, consumers(order, appliedSeq));
   }
 
-  /** Returns this node's peers, the senders of receipts, and their peers. */
-  private List<ErasurePeers.Node> expected(Map<String, Receipt> receipts) {
-    Map<String, ErasurePeers.Node> nodes = new LinkedHashMap<>();
-    known.forEach(node -> nodes.put(node.peerId(), node));
-    receipts.keySet().forEach(peer -> nodes.putIfAbsent(peer, ErasurePeers.Node.of(peer, true)));
-    for (Receipt receipt : receipts.values()) {
-      receipt
-          .peers()
-          .forEach(
-              (peer, isCapable) -> nodes.putIfAbsent(peer, ErasurePeers.Node.of(peer, isCapable)));
+  /**
+   * Returns the other nodes that may have had the documents: the order's signer, the nodes that
+   * this node has found or that say so themselves, and in turn the nodes that their receipts name.
+   */
+  private List<ErasurePeers.Node> holders(
+      String id, String signer, @Nullable Receipt own, Map<String, Receipt> receipts) {
+    Deque<String> open = new ArrayDeque<>(records.holders(id).orElse(known.keySet()));
+    open.add(signer);
+    Map<String, Boolean> isCapable = new HashMap<>(own == null ? Map.of() : own.peers());
+    receipts.forEach(
+        (peer, receipt) -> {
+          receipt.peers().forEach(isCapable::putIfAbsent);
+          if (receipt.kept() > 0 || receipt.peers().containsKey(peer)) {
+            open.add(peer);
+          }
+        });
+    Set<String> found = new TreeSet<>();
+    while (!open.isEmpty()) {
+      String peer = open.remove();
+      Receipt receipt = receipts.get(peer);
+      if (found.add(peer) && receipt != null) {
+        open.addAll(receipt.peers().keySet());
+        if (receipt.peers().size() >= Receipt.PEERS_MAX) {
+          known.values().stream().filter(it -> !it.hasLeft()).forEach(it -> open.add(it.peerId()));
+        }
+      }
     }
-    nodes.remove(peers.self());
-    return List.copyOf(nodes.values());
+    found.remove(peers.self());
+    List<ErasurePeers.Node> nodes = new ArrayList<>();
+    known.values().stream().filter(node -> found.contains(node.peerId())).forEach(nodes::add);
+    found.stream()
+        .filter(peer -> !known.containsKey(peer))
+        .forEach(peer -> nodes.add(ErasurePeers.Node.of(peer, isCapable.getOrDefault(peer, true))));
+    return nodes;
+  }
+
+  /** A peer that is still in use stays forgotten only for the orders that existed at that time. */
+  private boolean isForgotten(ErasurePeers.Node node, long appliedSeq) {
+    Long seq = forgotten.get(node.peerId());
+    return seq != null
+        && (appliedSeq <= seq || node.hasLeft() || !known.containsKey(node.peerId()));
   }
 
   private static Node confirmed(String peer, String name, Receipt receipt, String signer) {
@@ -98,8 +140,7 @@ final class StatusReader {
     return new Node(node.peerId(), node.name(), state, null, node.blockingReason());
   }
 
-  private SortedMap<String, Boolean> consumers(ErasureOrder order, String id) {
-    long seq = records.appliedSeq(id).orElse(Long.MAX_VALUE);
+  private SortedMap<String, Boolean> consumers(ErasureOrder order, long seq) {
     String collection =
         transaction
             .catalog()

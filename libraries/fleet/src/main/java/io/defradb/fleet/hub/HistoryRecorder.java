@@ -89,6 +89,9 @@ public final class HistoryRecorder {
     }
     List<MemberHistory> changes = new ArrayList<>();
     for (Registry.Certified each : registry.takeCertified()) {
+      if (last != null) { // the certificate may be older than a description that is new as well
+        changes.add(granted(last, last.description().orElseThrow(), each.member(), each.isNew()));
+      }
       changes.add(granted(state, description, each.member(), each.isNew()));
     }
     boolean isChanged = !state.equals(last);

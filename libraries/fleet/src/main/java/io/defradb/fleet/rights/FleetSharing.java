@@ -1,7 +1,10 @@
 package io.defradb.fleet.rights;
 
+import io.defradb.db.Transaction;
+import io.defradb.db.erasure.OrderTraces;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
+import io.defradb.fleet.description.Flow;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
@@ -12,11 +15,13 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.FleetRules;
 import io.defradb.replication.gate.Members;
 import io.defradb.replication.gate.PeerRules;
+import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Derives what is exchanged with each peer from the fleet's description. Collections that the
@@ -128,6 +133,15 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
     return records.state().filter(state -> state.isHub(node)).isPresent();
   }
 
+  /** The last orders of a dead hub may have reached only its devices. */
+  @Override
+  public boolean ordersErasures(PeerId node) {
+    return records
+        .state()
+        .filter(state -> state.isHub(node) || directory.isRetiredHub(state, node))
+        .isPresent();
+  }
+
   @Override
   public List<FleetNode> members() {
     return records.state().stream()
@@ -135,8 +149,41 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
             state ->
                 directory
                     .all(state)
-                    .map(it -> new FleetNode(it.peer(), it.name(), state.isRevoked(it.peer()))))
+                    .map(
+                        it ->
+                            new FleetNode(
+                                it.peer(), it.name(), directory.hasLeft(state, it.peer()))))
         .toList();
+  }
+
+  @Override
+  public Set<String> holders(
+      Transaction transaction, Scopes scopes, OrderTraces traces, Set<String> neighbours) {
+    FleetState state = records.state().orElse(null);
+    Set<String> holders = new TreeSet<>(neighbours);
+    var past = new PastMatches(transaction, scopes, traces);
+    if (state != null && state.isHub()) {
+      holders.addAll(directory.possibleHolders(state, past));
+    } else if (state != null) {
+      holders.removeIf(id -> !mayRead(state, PeerId.parse(id), past));
+    }
+    return holders;
+  }
+
+  /** Returns false if a neighbour's certificate is known, and excludes all the documents. */
+  private boolean mayRead(FleetState state, PeerId peer, PastMatches past) {
+    Description description = state.description().orElse(null);
+    Member member = directory.neighbour(peer).or(() -> state.listed(peer)).orElse(null);
+    CollectionVersion collection =
+        past.transaction().catalog().activeById(past.traces().collectionId()).orElse(null);
+    if (description == null || member == null || collection == null) {
+      return true;
+    }
+    return description
+        .access(member.role(), member.name(), member.labels(), collection.name())
+        .readable()
+        .filter(filter -> !past.of(filter).isEmpty())
+        .isPresent();
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.defradb.fleet.rights;
 
 import io.defradb.cache.LruMap;
+import io.defradb.fleet.hub.HistoryRecorder;
+import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.signed.Charter;
@@ -10,6 +12,7 @@ import io.defradb.libp2p.peer.PeerId;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -21,12 +24,14 @@ public final class MemberDirectory {
   private static final int NEIGHBOURS_MAX = 4096;
 
   private final Registry registry;
+  private final HistoryRecorder recorder;
   private final Map<PeerId, Member> neighbours = new LruMap<>(NEIGHBOURS_MAX);
 
   /** The neighbours by DID. Guarded by {@code neighbours}. */
   private final Map<String, Member> signers = new LruMap<>(NEIGHBOURS_MAX);
 
-  public MemberDirectory(Registry registry) {
+  public MemberDirectory(Registry registry, HistoryRecorder recorder) {
+    this.recorder = recorder;
     this.registry = registry;
   }
 
@@ -55,7 +60,7 @@ public final class MemberDirectory {
                     : neighbour(peer));
   }
 
-  /** Returns the hubs, and on a hub also the listed peers and all devices, even revoked devices. */
+  /** Returns the hubs, and on a hub also all other present and former members. */
   Stream<Member> all(FleetState state) {
     Stream<Member> hubs = state.charter().hubs().stream().map(Charter.CharterHub::toMember);
     if (!state.isHub()) {
@@ -66,11 +71,41 @@ public final class MemberDirectory {
             .flatMap(description -> description.peers().stream())
             .map(peer -> new Member(peer.name(), peer.id(), "", peer.role(), peer.labels()));
     Stream<Member> devices = registry.all().stream().map(RegisteredDevice::member);
+    Stream<Member> former =
+        registry.histories().stream()
+            .filter(it -> registry.find(it.peer()).isEmpty() && hasLeft(state, it.peer()))
+            .map(it -> new Member(it.name(), it.peer(), "", "", Map.of()));
     return Stream.concat(
-        hubs, Stream.concat(listed, devices).sorted(Comparator.comparing(Member::name)));
+        hubs,
+        Stream.of(listed, devices, former)
+            .flatMap(members -> members)
+            .sorted(Comparator.comparing(Member::name)));
   }
 
-  private Optional<Member> neighbour(PeerId peer) {
+  /** Returns whether one of {@link #all} members is revoked, or no longer listed. */
+  boolean hasLeft(FleetState state, PeerId peer) {
+    return HistoryRecorder.hasLeft(state, registry, peer);
+  }
+
+  /** Returns whether this hub knows a peer as a hub that was revoked with its commits kept. */
+  boolean isRetiredHub(FleetState state, PeerId peer) {
+    return registry.history(peer).map(MemberHistory::contact).isPresent()
+        && state
+            .revocations()
+            .records()
+            .find(peer)
+            .filter(it -> it.value().keepsCommits())
+            .isPresent();
+  }
+
+  /** On a hub, returns the IDs of the members that may have had documents. Uses the store. */
+  Set<String> possibleHolders(FleetState state, PastMatches past) {
+    recorder.record();
+    return new PossibleHolders(state, registry, recorder, past).find();
+  }
+
+  /** Returns a device that has shown its certificate since this node's start, even if revoked. */
+  Optional<Member> neighbour(PeerId peer) {
     synchronized (neighbours) {
       return Optional.ofNullable(neighbours.get(peer));
     }

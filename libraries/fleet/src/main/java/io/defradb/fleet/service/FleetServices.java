@@ -72,7 +72,7 @@ public final class FleetServices implements AutoCloseable {
     records = new FleetRecords(store, node.peerKey());
     registry = new Registry(store);
     histories = new HistoryRecorder(records, registry, store);
-    directory = new MemberDirectory(registry);
+    directory = new MemberDirectory(registry, histories);
     sharing = new FleetSharing(records, directory);
   }
 

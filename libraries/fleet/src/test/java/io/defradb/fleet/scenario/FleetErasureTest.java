@@ -9,12 +9,20 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.ErasureStatus.State;
 import io.defradb.document.DocId;
+import io.defradb.fleet.Confirmation;
+import io.defradb.fleet.MemberChange;
+import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Erases documents in a simulated fleet. */
 class FleetErasureTest {
@@ -52,8 +60,22 @@ class FleetErasureTest {
   }
 
   private String erase(SimulatedMember node) {
+    return erase(node, ann);
+  }
+
+  /** Checks the nodes that both hubs name besides the hubs. */
+  private void assertNamed(String order, String... names) {
+    for (SimulatedMember viewer : List.of(hub, otherHub)) {
+      assertThat(viewer.erasures().status(order).nodes())
+          .extracting(ErasureStatus.Node::name)
+          .filteredOn(name -> !name.equals("this node") && !name.startsWith("hub-"))
+          .containsExactlyInAnyOrder(names);
+    }
+  }
+
+  private String erase(SimulatedMember node, DocId docId) {
     return node.erasures()
-        .order("Customer", List.of(ann.text()), Principal.NODE, false)
+        .order("Customer", List.of(docId.text()), Principal.NODE, false)
         .order()
         .id();
   }
@@ -68,7 +90,7 @@ class FleetErasureTest {
   }
 
   @Test
-  void givenAnOrderOfAHub_thenEveryMemberConfirmsAndBothHubsKnowIt() {
+  void givenAnOrderOfAHub_thenEveryMemberThatMayHaveHadItConfirmsAndBothHubsKnowIt() {
     SimulatedMember south = fleet.join("south", "", Map.of("site", "south"));
 
     String order = erase(otherHub);
@@ -77,7 +99,7 @@ class FleetErasureTest {
     awaitComplete(hub, order);
     assertThat(hub.erasures().status(order).nodes())
         .extracting(ErasureStatus.Node::name)
-        .containsExactlyInAnyOrder("this node", "hub-b", "north", "south");
+        .containsExactlyInAnyOrder("this node", "hub-b", "north");
     assertThat(List.of(hub, otherHub, north, south)).allMatch(node -> count(node) == 0);
   }
 
@@ -123,8 +145,184 @@ class FleetErasureTest {
     awaitComplete(hub, order);
 
     SimulatedMember late = fleet.join("late", "", Map.of("site", "north"));
-    awaitComplete(hub, order);
+    fleet.await("it has the order", () -> !late.erasures().list("", 1).isEmpty());
+    fleet.run(Duration.ofSeconds(20));
 
+    assertNamed(order, "north");
     assertThatThrownBy(() -> createAnn(late)).hasMessageContaining("was erased");
+  }
+
+  @Test
+  void givenDevicesOfAnotherSiteThatAreOfflineOrRevoked_thenTheOrderDoesNotWaitForThem() {
+    fleet.join("south", "", Map.of("site", "south")).kill();
+    fleet.join("west", "", Map.of("site", "west")).kill();
+    hub.fleet().revoke("west", true);
+
+    String order = erase(hub);
+
+    awaitComplete(hub, order);
+    awaitComplete(otherHub, order);
+    assertNamed(order, "north");
+  }
+
+  @Test
+  void givenAReplacedDevice_thenOnlyItsOwnDocumentsWaitForItUntilItIsForgotten() {
+    north.kill();
+    hub.fleet().revoke("north", true);
+    SimulatedMember next =
+        fleet.start("next", SimulatedFleet.invite(hub, "north", "", Map.of("site", "north")));
+    fleet.await("it has joined", () -> next.joined().isDone());
+    DocId bob =
+        next.replica()
+            .create("Customer", "{\"site\":\"north\",\"name\":\"Bob\"}", EncryptionChoice.NONE);
+    fleet.await("both hubs have both", () -> count(hub) + count(otherHub) == 4);
+
+    String ofBob = erase(hub, bob);
+    String ofAnn = erase(hub);
+    awaitComplete(hub, ofBob);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(ofBob, "north");
+    assertNamed(ofAnn, "north", "north");
+    assertThat(hub.erasures().status(ofAnn).isComplete()).isFalse();
+
+    hub.erasures().forget(north.id().toString());
+
+    assertThat(hub.erasures().status(ofAnn).isComplete()).isTrue();
+    assertThat(hub.erasures().status(ofAnn).nodes())
+        .extracting(ErasureStatus.Node::peerId, ErasureStatus.Node::state)
+        .contains(tuple(north.id().toString(), State.FORGOTTEN));
+  }
+
+  @Test
+  void givenEarlierValuesAndAnEarlierDescription_thenTheirMembersAreNamedEvenByALaterHub() {
+    SimulatedMember south = fleet.join("south", "", Map.of("site", "south"));
+    hub.replica().update("Customer", ann, "{\"site\":\"south\"}");
+    fleet.await("it has moved", () -> count(south) == 1);
+    List.of(north, south).forEach(SimulatedMember::kill);
+    hub.replica().update("Customer", ann, "{\"site\":\"nowhere\"}");
+    SimulatedFleet.apply(
+        hub,
+        YAML.replace("site = ${label.site}", "name = ${label.site}")
+            .replace("- name: hub-b", "- name: hub-b\n  - name: hub-c"));
+    fleet.join("new", "", Map.of("site", "north")).kill();
+    SimulatedMember laterHub = fleet.joinHub("hub-c");
+    fleet.await("the later hub has it", () -> count(laterHub) == 1);
+    fleet.run(Duration.ofSeconds(20));
+
+    String order = erase(laterHub);
+
+    assertThat(laterHub.erasures().status(order).nodes())
+        .extracting(ErasureStatus.Node::name)
+        .containsExactlyInAnyOrder("this node", "hub-a", "hub-b", "north", "south");
+  }
+
+  @Test
+  void givenARevokedHub_thenItIsNamedUntilItIsForgotten() {
+    otherHub.kill();
+    hub.fleet().revoke("hub-b", true);
+
+    String order = erase(hub);
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(hub.erasures().status(order).nodes())
+        .extracting(ErasureStatus.Node::name, ErasureStatus.Node::state)
+        .containsExactlyInAnyOrder(
+            tuple("this node", State.CONFIRMED),
+            tuple("north", State.CONFIRMED),
+            tuple("hub-b", State.UNSUPPORTED));
+    hub.erasures().forget(otherHub.id().toString());
+    assertThat(hub.erasures().status(order).isComplete()).isTrue();
+  }
+
+  @Test
+  void givenANeighbourThatGotAVersionWhichNoHubHasSeen_thenTheReceiptOfItsSourceNamesIt() {
+    SimulatedFleet.apply(
+        hub, YAML.replace("site = ${label.site}", "site = ${label.site} or name = ${label.site}"));
+    SimulatedMember south = fleet.join("south", "", Map.of("site", "south"));
+    fleet.run(Duration.ofSeconds(20));
+    List.of(hub, otherHub).forEach(SimulatedMember::kill);
+    CompletableFuture<?> met = north.host().connect(south.addresses()).toCompletableFuture();
+    fleet.await("the devices have met", met::isDone);
+    north.replica().update("Customer", ann, "{\"name\":\"south\"}");
+    fleet.run(Duration.ofSeconds(5));
+    List.of(north, south).forEach(SimulatedMember::kill);
+    List.of(hub, otherHub).forEach(SimulatedMember::start);
+
+    String order = erase(hub);
+    north.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    assertNamed(order, "north", "south");
+    assertThat(hub.erasures().status(order).isComplete()).isFalse();
+  }
+
+  @Test
+  void givenARestoredHubThatGetsItsRevocationBack_thenTheRevokedDeviceIsStillNamed() {
+    SimulatedMember stolen = fleet.join("stolen", "", Map.of("site", "north"));
+    fleet.run(Duration.ofSeconds(20));
+    otherHub.kill();
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    DocId bob =
+        north
+            .replica()
+            .create("Customer", "{\"site\":\"north\",\"name\":\"Bob\"}", EncryptionChoice.NONE);
+    fleet.await("it has both", () -> count(stolen) == 2);
+    stolen.kill();
+    hub.fleet().revoke("stolen", true);
+    fleet.run(Duration.ofSeconds(20));
+    hub.kill();
+    hub.disk().restore(copy);
+    hub.start();
+    fleet.await("the document is back", () -> count(hub) == 2);
+    fleet.awaitState(hub, "stolen", MemberStatus.State.REVOKED);
+
+    assertThat(hub.erasures().status(erase(hub, bob)).nodes())
+        .extracting(ErasureStatus.Node::name)
+        .contains("stolen");
+  }
+
+  @Test
+  void givenADeviceThatHadTheDocumentUnderEarlierLabels_thenTheOrderWaitsForIt() {
+    hub.fleet()
+        .change(
+            new MemberChange("north", "", Map.of("site", "south"), Set.of()),
+            Confirmation.REQUIRED_IF_KNOWN);
+    SimulatedMember west = fleet.join("west", "", Map.of("site", "west"));
+    hub.fleet()
+        .change(
+            new MemberChange("west", "", Map.of("site", "north"), Set.of()),
+            Confirmation.REQUIRED_IF_KNOWN);
+    fleet.await("it has the document", () -> count(west) == 1);
+    hub.fleet()
+        .change(
+            new MemberChange("west", "", Map.of("site", "east"), Set.of()),
+            Confirmation.REQUIRED_IF_KNOWN);
+    fleet.run(Duration.ofSeconds(20));
+    west.kill();
+
+    String order = erase(otherHub);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(order, "north", "west");
+    assertThat(otherHub.erasures().status(order).isComplete()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAnOrderThatOnlyADeviceHasFromADeadHub_thenTheOtherHubObeysIfItKeepsThatHubsCommits(
+      boolean keepsCommits) {
+    fleet.run(Duration.ofSeconds(20));
+    hub.kill();
+    erase(otherHub);
+    fleet.await("the device has obeyed", () -> count(north) == 0);
+    List.of(otherHub, north).forEach(SimulatedMember::kill);
+    hub.start();
+    hub.fleet().revoke("hub-b", keepsCommits);
+
+    north.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(count(hub)).isEqualTo(keepsCommits ? 0 : 1);
   }
 }

@@ -180,15 +180,19 @@ class FleetStatusTest {
   }
 
   @Test
-  void givenAHubThatGetsAnothersChangesSlowly_thenBothLagUntilItHasThem() {
-    pump.kill();
-    fleet.network.limitRate(500);
+  void givenAHubThatGetsAnothersChangesSlowly_thenItLagsUntilItHasThem() {
+    List.of(pump, otherHub).forEach(SimulatedMember::kill);
     IntStream.range(0, 1_500).forEach(i -> create(hub, "Manual", "{\"page\":" + i + "}"));
+    fleet.run(Duration.ofMinutes(2));
+    fleet.network.limitRate(2_000);
 
-    awaitAtBothHubs("hub-b", State.LAGGING);
+    otherHub.start();
+    fleet.run(Duration.ofSeconds(30));
+
+    assertThat(List.of(hub, otherHub)).allMatch(it -> row(it, "hub-b").state() == State.LAGGING);
 
     assertThat(row(otherHub, "hub-b").findings()).anyMatch(it -> it.contains("hub-a"));
-    assertThat(row(hub, "hub-a").state()).isEqualTo(State.LAGGING);
+    assertThat(row(hub, "hub-a").state()).isNotEqualTo(State.OK);
     awaitAtBothHubs("hub-b", State.OK);
     assertThat(otherHub.replica().state().get("Manual")).hasSize(1_500);
   }

@@ -1,12 +1,18 @@
 package io.defradb.replication.gate;
 
+import io.defradb.db.Transaction;
 import io.defradb.db.erasure.ErasurePeers.Node;
+import io.defradb.db.erasure.OrderTraces;
 import io.defradb.db.erasure.PeerRecords;
 import io.defradb.db.erasure.Receipt;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.scope.Scopes;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Decides with which nodes orders to erase documents and their receipts are exchanged. */
@@ -18,7 +24,7 @@ public interface ErasureRules {
   String reasonAgainstIssuing(PeerId self);
 
   /**
-   * Returns the nodes from which receipts are expected.
+   * Returns all other nodes that this node knows.
    *
    * @param targets the peers of replicators
    * @param lacksProtocol selects the peers that are known to lack the erasure protocol
@@ -29,14 +35,30 @@ public interface ErasureRules {
       Collection<PeerId> targets,
       Predicate<PeerId> lacksProtocol);
 
+  /** Returns whether this node stores when a peer was connected. */
+  boolean remembers(PeerId self, PeerId peer);
+
+  /**
+   * Returns the IDs of the peers that may have had documents of an order.
+   *
+   * @param connected the IDs of the connected peers that this node {@link #remembers}
+   * @param targets the peers of replicators
+   */
+  Set<String> holders(
+      Transaction transaction,
+      Scopes scopes,
+      OrderTraces traces,
+      Set<String> connected,
+      Collection<PeerId> targets);
+
   /** Returns whether a restored node asks one of the {@link #nodes} for orders. */
   boolean isSourceOfOrders(Node node);
 
   /** Returns the targets of replicators that must be dialled to learn of an order. */
   Collection<PeerId> dialled(Collection<PeerId> targets);
 
-  /** Returns the maximum number of strangers that are remembered, with their receipts. */
-  int strangersMax();
+  /** Returns the maximum number of receipts of one order; 0 = none. */
+  int receiptsMax();
 
   /** Returns whether the position in a peer's journals is stored. */
   boolean storesPosition(PeerRecords records, PeerId peer);
@@ -66,6 +88,33 @@ public interface ErasureRules {
     }
 
     @Override
+    public boolean remembers(PeerId self, PeerId peer) {
+      return true;
+    }
+
+    /**
+     * Any connected peer can fetch a document. A document that this node has not had may be on any
+     * peer, and a target without a known contact may have been connected to an older release.
+     */
+    @Override
+    public Set<String> holders(
+        Transaction transaction,
+        Scopes scopes,
+        OrderTraces traces,
+        Set<String> connected,
+        Collection<PeerId> targets) {
+      var records = new PeerRecords(transaction.local());
+      Set<String> holders = new TreeSet<>(connected);
+      holders.addAll(traces.senders());
+      holders.addAll(records.connectedSince(traces.hasOthers() ? 0 : traces.firstSeq()));
+      targets.stream()
+          .map(PeerId::toString)
+          .filter(id -> !records.isKnown(id))
+          .forEach(holders::add);
+      return holders;
+    }
+
+    @Override
     public boolean isSourceOfOrders(Node node) {
       return node.blockingReason().isEmpty();
     }
@@ -76,7 +125,7 @@ public interface ErasureRules {
     }
 
     @Override
-    public int strangersMax() {
+    public int receiptsMax() {
       return PeerRecords.KNOWN_MAX;
     }
 
@@ -98,6 +147,9 @@ public interface ErasureRules {
 
   /** The rules in a fleet, where hubs issue the orders and collect the receipts. */
   record OfFleet(Members fleet) implements ErasureRules {
+    private static final String FORGET =
+        ". When its store is destroyed, run `defradb client erase forget` with its peer ID";
+
     @Override
     public String reasonAgainstIssuing(PeerId self) {
       return fleet.isHub(self)
@@ -111,13 +163,21 @@ public interface ErasureRules {
         PeerId self,
         Collection<PeerId> targets,
         Predicate<PeerId> lacksProtocol) {
-      return fleet.members().stream()
-          .filter(member -> !member.peer().equals(self))
-          .map(
-              it ->
-                  new Node(
-                      it.peer().toString(), it.name(), blockingReason(it, self, lacksProtocol)))
-          .toList();
+      Map<String, Node> nodes = new LinkedHashMap<>();
+      for (Members.FleetNode member : fleet.members()) {
+        String id = member.peer().toString();
+        String reason = blockingReason(member, self, lacksProtocol);
+        nodes.put(id, new Node(id, member.name(), reason, member.hasLeft()));
+      }
+      if (fleet.isHub(self)) { // the peers from the time before the fleet
+        String reason = "it is not a member of the fleet, and keeps its copy" + FORGET;
+        records
+            .known()
+            .keySet()
+            .forEach(id -> nodes.putIfAbsent(id, new Node(id, "", reason, true)));
+      }
+      nodes.remove(self.toString());
+      return List.copyOf(nodes.values());
     }
 
     private String blockingReason(
@@ -125,17 +185,38 @@ public interface ErasureRules {
       if (!fleet.isHub(self)) {
         return "only hubs collect receipts: run the command there";
       }
-      if (member.isRevoked()) {
-        return "it is revoked, and keeps its copy";
+      if (member.hasLeft()) {
+        return "it is revoked or no longer listed, and keeps its copy" + FORGET;
       }
       return lacksProtocol.test(member.peer()) ? Node.NOT_CAPABLE : "";
     }
 
+    /** The hubs know what all members may get from hubs, but not which devices have met. */
+    @Override
+    public boolean remembers(PeerId self, PeerId peer) {
+      return !fleet.isHub(self) && !fleet.isHub(peer);
+    }
+
+    @Override
+    public Set<String> holders(
+        Transaction transaction,
+        Scopes scopes,
+        OrderTraces traces,
+        Set<String> connected,
+        Collection<PeerId> targets) {
+      if (traces.documents().isEmpty()) {
+        return Set.of();
+      }
+      Set<String> neighbours = new TreeSet<>(connected);
+      neighbours.addAll(new PeerRecords(transaction.local()).connectedSince(traces.firstSeq()));
+      Set<String> holders = traces.senders();
+      holders.addAll(fleet.holders(transaction, scopes, traces, neighbours));
+      return holders;
+    }
+
     @Override
     public boolean isSourceOfOrders(Node node) {
-      PeerId peer = PeerId.parse(node.peerId());
-      return fleet.isHub(peer)
-          && fleet.members().stream().anyMatch(it -> it.peer().equals(peer) && !it.isRevoked());
+      return fleet.isHub(PeerId.parse(node.peerId()));
     }
 
     @Override
@@ -144,7 +225,7 @@ public interface ErasureRules {
     }
 
     @Override
-    public int strangersMax() {
+    public int receiptsMax() {
       return 0;
     }
 

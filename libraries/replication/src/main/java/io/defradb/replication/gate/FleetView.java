@@ -66,7 +66,8 @@ final class FleetView extends PeerView {
 
   @Override
   public Predicate<DocId> mayErase(String collectionId) {
-    return docId -> rules.members().isHub(peer);
+    boolean isObeyed = rules.members().ordersErasures(peer);
+    return docId -> isObeyed;
   }
 
   @Override

@@ -1,16 +1,20 @@
 package io.defradb.replication.gate;
 
+import io.defradb.db.Transaction;
+import io.defradb.db.erasure.OrderTraces;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.scope.Scopes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Describes the members of this node's fleet. Thread-safe and non-blocking. */
 public interface Members {
   /** The members of a node outside a fleet. */
   Members NONE = new Members() {};
 
-  /** A member of this node's fleet. */
-  record FleetNode(PeerId peer, String name, boolean isRevoked) {}
+  /** A member of this node's fleet. It has left if it is revoked, or no longer a listed peer. */
+  record FleetNode(PeerId peer, String name, boolean hasLeft) {}
 
   /**
    * Returns whether the owners and relationships of protected documents are exchanged with a peer.
@@ -32,7 +36,12 @@ public interface Members {
     return false;
   }
 
-  /** Returns all members of the fleet on a hub, and the hubs on a device. */
+  /** Returns whether this node obeys the erasures that a node has ordered or passed on. */
+  default boolean ordersErasures(PeerId node) {
+    return isHub(node);
+  }
+
+  /** Returns all present and former members of the fleet on a hub, and the hubs on a device. */
   default List<FleetNode> members() {
     return List.of();
   }
@@ -45,5 +54,16 @@ public interface Members {
   /** Returns the member that signs its commits with a DID. */
   default Optional<PeerId> signingMember(String did) {
     return Optional.empty();
+  }
+
+  /**
+   * Returns the IDs of the nodes that the fleet's flows may have given documents of an order.
+   * Unlike the other methods, it uses the store.
+   *
+   * @param neighbours the nodes other than hubs that were connected while this node had a document
+   */
+  default Set<String> holders(
+      Transaction transaction, Scopes scopes, OrderTraces traces, Set<String> neighbours) {
+    return neighbours;
   }
 }

@@ -269,8 +269,9 @@ class PeerErasureTest extends RetentionNodes {
   void givenAnOrderOfAStrangerForAFutureDocument_thenTheDocumentCanStillBeCreated() {
     SimulatedNode stranger = node("stranger", true);
     DocId guessed = create(stranger, "Ann");
-    String order = erase(stranger, guessed);
     await(stranger.host().connect(hub.addresses()));
+    run(1);
+    String order = erase(stranger, guessed);
     run(10);
 
     assertThat(state(stranger, order, hub)).isEqualTo(State.NO_COPY);
@@ -352,5 +353,45 @@ class PeerErasureTest extends RetentionNodes {
         ErrorCode.INVALID_ARGUMENT,
         () -> edge.erasures().order(READING, tooMany, Principal.ANONYMOUS, true));
     assertThat(edge.erasures().list("", 10)).isEmpty();
+  }
+
+  @Test
+  void givenPeersBeforeDuringAndAfterADocumentsTime_thenOnlyThoseDuringItAreNamed() {
+    SimulatedNode before = node("before", false);
+    await(before.host().connect(hub.addresses()));
+    run(5);
+    before.kill();
+    run(120);
+    SimulatedNode during = node("during", true);
+    await(during.host().connect(hub.addresses()));
+    DocId ann = replicated("Ann");
+    hub.kill();
+    during.kill();
+    hub.start();
+
+    String order = erase(hub, ann);
+    run(60);
+    await(node("after", true).host().connect(hub.addresses()));
+    run(60);
+
+    assertThat(hub.erasures().status(order).nodes())
+        .extracting(ErasureStatus.Node::peerId)
+        .containsExactlyInAnyOrder(
+            hub.id().toString(), edge.id().toString(), during.id().toString());
+  }
+
+  @Test
+  void
+      givenAPeerThatOnlyAnotherNodeKnows_whenItIsForgotten_thenItStaysNamedAndTheOrderIsComplete() {
+    SimulatedNode far = node("far", false);
+    push(edge, far);
+    String order = erase(hub, replicated("Ann"));
+    run(10);
+    assertThat(state(hub, order, far)).isEqualTo(State.UNSUPPORTED);
+
+    hub.erasures().forget(far.id().toString());
+
+    assertThat(state(hub, order, far)).isEqualTo(State.FORGOTTEN);
+    assertThat(hub.erasures().status(order).isComplete()).isTrue();
   }
 }

@@ -6,7 +6,9 @@ import io.defradb.db.Transaction;
 import io.defradb.db.erasure.ErasurePeers;
 import io.defradb.db.erasure.ErasureRecords;
 import io.defradb.db.erasure.Erasures;
+import io.defradb.db.erasure.OrderTraces;
 import io.defradb.db.erasure.PeerRecords;
+import io.defradb.graphql.syntax.Node;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
@@ -29,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -54,6 +57,7 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   private final Replicators replicators;
   private final Executor workers;
   private final JournalFollower follower;
+  private final PeerContacts contacts;
   private final PeerTasks notices;
   private final PeerTasks reads;
   private final PeerTasks dials;
@@ -78,6 +82,13 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
     this.replicators = replicators;
     this.workers = scheduler.workers();
     follower = new JournalFollower(host, key, database, erasures.processor(), views, workers);
+    contacts =
+        new PeerContacts(
+            host,
+            database,
+            erasures.processor(),
+            scheduler,
+            peer -> rules().remembers(host.id(), peer));
     notices =
         new PeerTasks(scheduler, "Announcing erasures", BACKOFF, host::isConnected, this::announce);
     reads = new PeerTasks(scheduler, "Reading erasures", BACKOFF, host::isConnected, this::read);
@@ -91,6 +102,7 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
 
   /** Starts to follow peers and the journals. Call it before the host listens. */
   public void start() {
+    contacts.start();
     host.listen(this);
     erasures.connect(this);
   }
@@ -126,30 +138,18 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
     return follower.follow(peer).thenApply(isSettled -> isSettled ? Outcome.DONE : Outcome.RETRY);
   }
 
-  /** Remembers a peer, and tells it if this node has records that it may lack. */
+  /** Tells a peer if this node has records that it may lack. */
   private CompletionStage<Outcome> announce(PeerId peer) {
-    boolean isCapable = isCapable(peer);
-    boolean isNews;
+
     Bytes end;
     try (Transaction transaction = database.begin(true)) {
-      isNews =
-          rules().strangersMax() > 0
-              && new PeerRecords(transaction.local()).isNews(peer.toString(), isCapable);
+
       end =
           new ErasureRecords(transaction.local()).orders().isEmpty()
               ? null
               : new JournalReader(views.of(transaction, peer), key).end();
     }
-    if (isNews) {
-      erasures
-          .processor()
-          .write(
-              transaction -> {
-                new PeerRecords(transaction.local()).putKnown(peer.toString(), isCapable);
-                return true;
-              });
-    }
-    if (!isCapable || end == null || Objects.equals(end, announced.get(peer))) {
+    if (!isCapable(peer) || end == null || Objects.equals(end, announced.get(peer))) {
       return Outcome.DONE.now();
     }
     announced.put(peer, end);
@@ -176,12 +176,14 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   public void identified(Connection connection, Set<String> protocols) {
     if (protocols.contains(RpcServer.PROTOCOL)) {
       announced.remove(connection.remotePeer());
+      contacts.identified(connection.remotePeer(), protocols.contains(ErasureRequest.PROTOCOL));
       notices.request(connection.remotePeer());
     }
   }
 
   @Override
   public void disconnected(Connection connection) {
+    contacts.changed(connection.remotePeer());
     announced.remove(connection.remotePeer());
   }
 
@@ -203,6 +205,23 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   @Override
   public void trustChanged() {
     capablePeers().forEach(reads::request);
+  }
+
+  @Override
+  public void forgotten(String peerId) {
+    contacts.changed(PeerId.parse(peerId));
+  }
+
+  @Override
+  public Optional<Set<String>> holders(Transaction transaction, OrderTraces traces) {
+    return Optional.of(
+        rules()
+            .holders(
+                transaction,
+                views.scopes(),
+                traces,
+                contacts.recent(),
+                replicators.awaitedPeers(transaction)));
   }
 
   @Override

@@ -113,7 +113,7 @@ record JournalFollower(
         accepted.add(receipt);
       }
     }
-    processor.addReceipts(accepted, rules().strangersMax());
+    processor.addReceipts(accepted, rules().receiptsMax());
   }
 
   private ErasureRules rules() {

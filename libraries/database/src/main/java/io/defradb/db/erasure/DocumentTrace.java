@@ -1,0 +1,92 @@
+package io.defradb.db.erasure;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
+import io.defradb.db.merge.FirstCommit;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What a node's store shows about the way of a document, before the document is erased.
+ *
+ * @param firstSeq the log entry before which the node did not have the document; 0 if it is unknown
+ * @param firstSender the ID of the peer that has delivered that entry; empty for this node
+ * @param isComplete whether the node has every value that the document has had on it, and knows all
+ *     senders and signers
+ * @param senders the IDs of the peers that have delivered commits
+ * @param signers the DIDs that have signed commits
+ */
+public record DocumentTrace(
+    DocId docId,
+    long firstSeq,
+    String firstSender,
+    boolean isComplete,
+    Set<String> senders,
+    Set<String> signers) {
+  /** A longer history is not examined, and counts as incomplete. */
+  private static final int COMMITS_MAX = 500;
+
+  /** Returns the trace of a document that may have been anywhere at any time. */
+  static DocumentTrace unknown(DocId docId) {
+    return new DocumentTrace(docId, 0, "", false, Set.of(), Set.of());
+  }
+
+  /** Reads the trace of a document; empty if this node cannot have had the document. */
+  static Optional<DocumentTrace> read(
+      Transaction transaction, CollectionVersion collection, DocId docId) {
+    var retention = new RetentionRecords(transaction, collection);
+    CommitReader commits = transaction.commits();
+    CommitReader.Tip tip = commits.tip(collection, docId).orElse(null);
+    if (retention.get(Figure.UNMARKED_UNTIL) > 0
+        || retention.get(Figure.TRUNCATED_AT) > 0
+        || transaction.markers().of(collection.collectionId(), docId).eviction() != null) {
+      return Optional.of(unknown(docId));
+    }
+    if (tip == null) {
+      return Optional.empty();
+    }
+    Set<String> senders = new TreeSet<>();
+    Set<String> signers = new TreeSet<>();
+    Set<Cid> seen = new HashSet<>(tip.heads());
+    Deque<Cid> open = new ArrayDeque<>(tip.heads());
+    boolean isComplete = !commits.isCut(docId);
+    while (!open.isEmpty() && seen.size() <= COMMITS_MAX) {
+      LogEntry entry = commits.entry(open.remove()).orElse(null);
+      isComplete &= entry != null && entry.kind() == LogEntry.Kind.DOCUMENT;
+      if (entry != null) {
+        sender(entry).ifPresent(senders::add);
+        Optional.ofNullable(entry.signer()).ifPresent(signers::add);
+        entry.heads().stream().filter(seen::add).forEach(open::add);
+      }
+    }
+    // A document that has returned after an eviction was on this node before its first entry.
+    Optional<LogEntry> first =
+        FirstCommit.entry(transaction, collection, docId)
+            .filter(entry -> entry.kind() == LogEntry.Kind.DOCUMENT);
+    return Optional.of(
+        new DocumentTrace(
+            docId,
+            first.map(LogEntry::seq).orElse(0L),
+            first.flatMap(DocumentTrace::sender).orElse(""),
+            isComplete && open.isEmpty(),
+            senders,
+            signers));
+  }
+
+  private static Optional<String> sender(LogEntry entry) {
+    return entry.origin() instanceof Origin.Remote remote
+        ? Optional.of(remote.peerId())
+        : Optional.empty();
+  }
+}
