@@ -34,7 +34,7 @@ record AccountMetrics(Supplier<@Nullable PeerServices> peers) implements MultiCo
     values.gauge(MetricNames.ACCOUNT_PENDING_AGE, Labels.EMPTY, account.pendingAge().toSeconds());
     entries(account.entries())
         .forEach((labels, count) -> values.gauge(MetricNames.ACCOUNT_UNDELIVERED, labels, count));
-    warnings(List.<Warning>of())
+    warnings(services.replication().warnings())
         .forEach((labels, count) -> values.gauge(MetricNames.ACCOUNT_WARNINGS, labels, count));
     return values.snapshots();
   }

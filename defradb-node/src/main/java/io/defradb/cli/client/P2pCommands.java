@@ -8,6 +8,7 @@ import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.command.Group;
+import io.defradb.cli.command.Terminal;
 import io.defradb.client.NodeAnswer;
 import java.io.IOException;
 import java.util.Arrays;
@@ -32,6 +33,14 @@ final class P2pCommands {
 
   static List<Entry> entries() {
     return List.of(
+        Command.named(
+            "account",
+            "Show the pending, withheld and lost writes, and the warnings",
+            call -> {
+              NodeCall node = NodeCall.of(call);
+              node.print(node.get("/p2p/account", Map.of()));
+            }),
+        AcknowledgeCommands.ofNode(Terminal::isAttached),
         new Group("collection", "Subscriptions to collections", P2pCommands::collections),
         Command.named(
                 "compare", "List the documents that differ from a peer's", P2pCommands::compare)

@@ -104,6 +104,15 @@ public interface Replication {
   List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection);
 
   /**
+   * Hides the entries of the account and the warnings that still have one of some IDs, until
+   * further documents are added to them.
+   */
+  void acknowledge(Set<String> ids);
+
+  /** Returns the warnings about the documents that this node has received. */
+  List<Warning> warnings();
+
+  /**
    * Returns digests of collections, sorted by name. They are equal on nodes with the same
    * documents. Fails with COLLECTION_NOT_FOUND.
    *

@@ -41,6 +41,7 @@ public final class P2pEndpoints {
   private static Stream<P2pRoute> routes() {
     return Stream.of(
             PeerRoutes.all(),
+            AccountRoutes.all(),
             ReplicatorRoutes.all(),
             SubscriptionRoutes.of(
                 "/p2p/collections", "collections", Replication::collections, true),

@@ -1,21 +1,22 @@
-// Shows the replicators, how peers reach the node and are connected, and its subscriptions.
+// Shows the replicators, the undelivered writes, how peers reach the node and are connected, and its subscriptions.
 
 import { ask } from '../api/http.js';
 import { element, table, update } from '../ui/dom.js';
 import { shorten } from '../ui/format.js';
 import { card, empty, heading } from '../ui/layout.js';
 import { poll } from '../ui/poll.js';
+import { accountCard } from './account.js';
 import { replicatorsCard } from './replicators.js';
 
 const AGAIN_MILLIS = 2000;
 
 export async function show(page, { collections, signal }) {
   const outdated = element('span', { class: 'problem', role: 'alert' });
-  const hosts = Array.from({ length: 4 }, () => element('div'));
+  const hosts = Array.from({ length: 5 }, () => element('div'));
   const draw = async () => {
-    const paths = ['info', 'reach', 'status', 'replicators', 'collections', 'documents'];
-    const [info, reach, status, replicators, ...subscribed] = await Promise.all(paths.map((path) => ask(`/p2p/${path}`, { signal })));
-    const cards = [replicatorsCard(replicators, status, collections), ownCard(info, reach), connectionsCard(reach.Connections), subscriptionsCard(subscribed.flat(), collections)];
+    const paths = ['info', 'reach', 'status', 'account', 'replicators', 'collections', 'documents'];
+    const [info, reach, status, account, replicators, ...subscribed] = await Promise.all(paths.map((path) => ask(`/p2p/${path}`, { signal })));
+    const cards = [replicatorsCard(replicators, status, collections), accountCard(account), ownCard(info, reach), connectionsCard(reach.Connections), subscriptionsCard(subscribed.flat(), collections)];
     cards.forEach((made, i) => update(hosts[i], made));
     outdated.textContent = '';
   };

@@ -113,7 +113,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         });
     exchange.onAcknowledgement(
         ids -> {
-          links.accounting().acknowledge(ids);
+          links.acknowledge(ids);
           queueUpdate();
         });
     membership.assignments().register();

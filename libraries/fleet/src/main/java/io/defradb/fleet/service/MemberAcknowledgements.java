@@ -71,7 +71,7 @@ final class MemberAcknowledgements {
         .addKeyValue("Entries", ids)
         .log("Acknowledged entries of a member's account");
     if (peer.equals(state.self())) {
-      links.accounting().acknowledge(ids);
+      links.acknowledge(ids);
     }
     exchange.update();
     deliver(state);

@@ -15,7 +15,6 @@ import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.Warning;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.replication.service.PeerNetwork;
 import java.time.Duration;
@@ -128,7 +127,7 @@ final class Reporter {
         MemberAccount.isOverdue(status.backlogAge()) ? flows.hubsBehind(overdue) : List.of();
     return new MemberAccount(
         status.account().entries(),
-        List.<Warning>of(),
+        links.warnings(),
         0,
         0,
         flows.behind().truncatedTo(ChronoUnit.SECONDS),

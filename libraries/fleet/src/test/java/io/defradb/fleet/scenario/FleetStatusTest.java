@@ -17,6 +17,7 @@ import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
+import io.defradb.replication.Warning;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -218,5 +219,36 @@ class FleetStatusTest {
     awaitAtBothHubs("pump", State.FAILING);
     awaitAtBothHubs("pump", State.OK);
     assertThat(report(hub, "pump").notes()).singleElement().asString().contains("Compacting");
+  }
+
+  @Test
+  void givenOneUniqueValueAndAConflictFromAnOfflineDevice_thenTheyAreNotesAndOnlyTheFirstLasts() {
+    DocId shared = create(hub, "Part", "{\"sku\":\"a\",\"qty\":1}");
+    fleet.await("it has arrived", () -> pump.replica().state().get("Part").size() == 1);
+    pump.kill();
+    create(hub, "Part", "{\"sku\":\"b\",\"qty\":1}");
+    hub.replica().update("Part", shared, "{\"qty\":2}");
+    hub.replica().update("Part", shared, "{\"qty\":3}");
+    fleet.run(Duration.ofSeconds(10));
+    pump.start();
+    DocId doubled = create(pump, "Part", "{\"sku\":\"b\",\"qty\":2}");
+    pump.replica().update("Part", shared, "{\"qty\":4}");
+
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(account(otherHub, "hub-a").warnings())
+        .extracting(Warning::cause)
+        .containsExactly("unique_index", "lost_write");
+    assertThat(report(otherHub, "hub-a").notes()).anyMatch(it -> it.contains(doubled.text()));
+    assertThat(hub.fleet().status().orElseThrow().members()).allMatch(it -> it.state() == State.OK);
+
+    hub.kill();
+    hub.setClockOffset(Duration.ofDays(2));
+    hub.start();
+    assertThat(account(hub, "hub-a").warnings())
+        .extracting(Warning::cause)
+        .containsExactly("unique_index");
+    hub.fleet().acknowledge("hub-a", account(hub, "hub-a").ids());
+    assertThat(hub.replication().warnings()).isEmpty();
   }
 }

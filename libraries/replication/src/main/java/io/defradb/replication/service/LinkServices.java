@@ -2,6 +2,7 @@ package io.defradb.replication.service;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountEntry;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.Retention;
 import io.defradb.ddl.SchemaImport;
@@ -9,7 +10,9 @@ import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.logging.Loggers;
 import io.defradb.replication.Problem;
+import io.defradb.replication.Warning;
 import io.defradb.replication.job.account.Accounting;
 import io.defradb.replication.job.antientropy.HeadReports;
 import io.defradb.replication.job.check.PeerChecks;
@@ -34,12 +37,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
 
 /**
  * The services with which a caller keeps a database in sync with chosen peers. A node and an
  * embedded database have the same ones. Thread-safe.
  */
 public final class LinkServices {
+  private static final Logger LOG = Loggers.get("net");
+
   final PeerContext context;
   final TransportServices transport;
   final ReceivingServices receiving;
@@ -102,6 +109,22 @@ public final class LinkServices {
 
   public Replicators replicators() {
     return pushing.replicators;
+  }
+
+  /** Returns the warnings about received documents. Does not block. */
+  public List<Warning> warnings() {
+    return receiving.warnings.list();
+  }
+
+  /**
+   * Acknowledges the entries of the account and the warnings that still have one of some IDs, and
+   * logs what they were. Writes the store.
+   */
+  public void acknowledge(Set<String> ids) {
+    Stream.concat(
+            accounting.acknowledge(ids).stream().map(AccountEntry::text),
+            receiving.warnings.acknowledge(ids).stream().map(Warning::text))
+        .forEach(text -> LOG.atInfo().addKeyValue("Entry", text).log("Acknowledged an entry"));
   }
 
   /** Returns the account of the accepted writes. */

@@ -27,6 +27,7 @@ import io.defradb.replication.Replication;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.Subscriptions;
+import io.defradb.replication.Warning;
 import io.defradb.replication.job.retention.DocumentReturns;
 import io.defradb.replication.job.retention.NetworkRetention;
 import io.defradb.schema.CollectionVersion;
@@ -283,6 +284,16 @@ final class PeerReplication implements Replication {
   @Override
   public List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection) {
     return links.accounting().acknowledge(reason, collection);
+  }
+
+  @Override
+  public void acknowledge(Set<String> ids) {
+    links.acknowledge(ids);
+  }
+
+  @Override
+  public List<Warning> warnings() {
+    return links.warnings();
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.gate.NodeAdmissions;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.digest.HeadSets;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.job.antientropy.HeadExchange;
 import io.defradb.replication.job.antientropy.HeadReports;
 import io.defradb.replication.job.retention.DocumentReturns;
@@ -46,6 +47,7 @@ import java.util.concurrent.Executor;
  */
 final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
+  final Warnings warnings;
   final MergeQueue merges;
   final PushLogReceiver receiver;
   final BatchServer batches;
@@ -74,9 +76,17 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     views = transport.views;
     ProtocolRegistry protocols = transport.protocols;
     String did = context.settings().policy().did();
+    warnings = new Warnings(database, scheduler, context.clock());
     rights =
         new RightsExchange(
-            host, database, context.events(), views, scheduler, context.clock(), context.random());
+            host,
+            database,
+            context.events(),
+            views,
+            scheduler,
+            context.clock(),
+            context.random(),
+            warnings);
     fieldKeys =
         new FieldKeyExchange(
             new KeyContext(
@@ -103,6 +113,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             transport.identities::prove,
             new KeptHistory(returns),
             scheduler,
+            warnings,
             PushLogReceiver.CIDS_MAX);
     unapplied = new UnappliedDocuments(transport.client);
     sentCommits = new SentCommits(transport.client);

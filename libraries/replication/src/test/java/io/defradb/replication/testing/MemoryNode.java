@@ -18,6 +18,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.pacing.FlowPacer;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.job.replicator.FilterCompiler;
 import io.defradb.replication.job.replicator.PushTarget;
 import io.defradb.replication.job.replicator.Replicators;
@@ -104,6 +105,7 @@ public final class MemoryNode {
             identities::prove,
             new NoKeeper(),
             scheduler,
+            new Warnings(replica.database(), scheduler, InstantSource.system()),
             cidsMax);
     protocols.serve(identities);
     protocols.serve(

@@ -7,6 +7,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
@@ -37,6 +38,7 @@ final class CommitRetries {
   private final EncryptedCommits encrypted;
   private final Executor workers;
   private final Task rounds;
+  private final Warnings warnings;
 
   /** The oldest commit comes first. Guarded by this. */
   private final Map<Cid, Postponed> postponed = new LinkedHashMap<>();
@@ -54,7 +56,9 @@ final class CommitRetries {
       MergeQueue merges,
       RetryRoundRobin roundRobin,
       EncryptedCommits encrypted,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      Warnings warnings) {
+    this.warnings = warnings;
     this.incoming = incoming;
     this.merges = merges;
     this.roundRobin = roundRobin;
@@ -129,6 +133,12 @@ final class CommitRetries {
       LOG.atWarn()
           .addKeyValue("Count", dropped)
           .log("Dropped pending commits that no peer could provide");
+      warnings.add(
+          "dropped_commits",
+          dropped,
+          "this node has given up commits whose blocks no peer could provide. Compare it with its"
+              + " peers by `p2p compare`",
+          Warnings.Lifetime.LASTING);
     }
     return roundRobin.next(PendingCommit.Reason.BLOCKS, RetryRoundRobin.LENGTH);
   }

@@ -14,6 +14,7 @@ import io.defradb.libp2p.protocol.bitswap.BlockSession;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.protocol.subdag.SubDags;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
@@ -62,10 +63,11 @@ public final class PushLogReceiver {
       PeerProof proof,
       RemovedHistory history,
       Scheduler scheduler,
+      Warnings warnings,
       int cidsMax) {
     this.merges = merges;
     this.exchange = exchange;
-    this.problems = new ReceivedProblems(database);
+    this.problems = new ReceivedProblems(database, warnings);
     var roundRobin = new RetryRoundRobin(merges);
     var peerMerges = new PeerMerges(merges, proof, unauthorized);
     var encrypted = new EncryptedCommits(merges, peerMerges, roundRobin, keys, scheduler);
@@ -77,7 +79,7 @@ public final class PushLogReceiver {
             fetching, exchange, merges, peerMerges, encrypted, problems, history);
     this.incoming = new IncomingCommits(services);
     this.bundles = new BundleIntake(services);
-    this.retries = new CommitRetries(incoming, merges, roundRobin, encrypted, scheduler);
+    this.retries = new CommitRetries(incoming, merges, roundRobin, encrypted, scheduler, warnings);
   }
 
   /**

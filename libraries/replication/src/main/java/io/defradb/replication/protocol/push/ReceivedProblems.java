@@ -13,6 +13,7 @@ import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.problem.CommitProblems;
 import io.defradb.replication.gate.problem.ProblemLog;
 import io.defradb.replication.gate.problem.PushFailures;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReceivedProblems {
   private final Database database;
+  private final Warnings warnings;
   private final ProblemLog log =
       new ProblemLog("A commit from a peer has a problem", System::nanoTime);
 
-  ReceivedProblems(Database database) {
+  ReceivedProblems(Database database, Warnings warnings) {
+    this.warnings = warnings;
     this.database = database;
   }
 
@@ -50,8 +53,11 @@ final class ReceivedProblems {
     return found;
   }
 
-  /** Logs problems, except lost writes: they are ordinary, and the change feed reports them. */
+  /** Adds warnings to the status, and logs problems except lost writes, which are ordinary. */
   void log(ReportedCommit commit, List<Problem> problems) {
+    problems.stream()
+        .filter(problem -> problem.cause().effect() == Problem.Effect.WARNING)
+        .forEach(this::warn);
     problems.stream()
         .filter(problem -> problem.cause() != Cause.LOST_WRITE)
         .forEach(problem -> log.add(commit.owner(), problem));
@@ -69,11 +75,25 @@ final class ReceivedProblems {
         code == ErrorCode.BLOCK_NOT_FOUND && collection != null && collection.policy() != null;
     if (code != ErrorCode.BUSY && code != ErrorCode.FORBIDDEN && !isWithheld) {
       DocId docId = commit.docId();
-      log.add(
-          commit.owner(),
+      Problem problem =
           PushFailures.ofCommit(failure)
-              .at(collection == null ? "" : collection.name(), docId == null ? "" : docId.text()));
+              .at(collection == null ? "" : collection.name(), docId == null ? "" : docId.text());
+      log.add(commit.owner(), problem);
+      if (code == null || code.category() != ErrorCode.Category.RETRY) {
+        warn(problem);
+      }
     }
+  }
+
+  private void warn(Problem problem) {
+    warnings.add(
+        problem.cause().label(),
+        problem.collection(),
+        problem.docId(),
+        problem.detail() + (problem.field().isEmpty() ? "" : ". Field: " + problem.field()),
+        problem.cause() == Cause.UNIQUE_INDEX
+            ? Warnings.Lifetime.LASTING
+            : Warnings.Lifetime.PASSING);
   }
 
   long count(Cause cause) {

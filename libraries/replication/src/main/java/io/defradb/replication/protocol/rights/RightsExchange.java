@@ -5,7 +5,6 @@ import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.merge.RightsSource;
-import io.defradb.db.merge.RightsWarnings;
 import io.defradb.db.merge.SenderRights;
 import io.defradb.document.DocId;
 import io.defradb.event.EventBus;
@@ -15,6 +14,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.KnownRights;
 import io.defradb.replication.gate.reader.RightsReader;
 import io.defradb.replication.protocol.push.HeadFetcher;
@@ -66,16 +66,19 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
       Views views,
       Scheduler scheduler,
       InstantSource clock,
-      RandomGenerator random) {
+      RandomGenerator random,
+      Warnings warnings) {
     context =
         new RightsContext(
             host, database, views, new KnownRights(database, host.id(), random), scheduler, clock);
-    receiver = new RightsReceiver(context);
+    receiver = new RightsReceiver(context, warnings);
     subscribers = new Subscribers(context);
     var lookups = new Lookups(context, receiver);
     retries = new DeferredRetries(context, receiver, lookups);
     support = new PeerSupport(host.loop());
-    merging = new DeliveredRights.Services(context, lookups, recent, support, new RightsWarnings());
+    merging =
+        new DeliveredRights.Services(
+            context, lookups, recent, support, new RightsWarnings(warnings));
     subscription = events.subscribe(advanced -> subscribers.schedule());
 
     host.listen(new Listener());

@@ -11,10 +11,13 @@ import io.defradb.logging.Loggers;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.ProposedRights;
 import io.defradb.replication.gate.RightsEntry;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.RightsPage;
 import io.defradb.schema.CollectionVersion;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +27,7 @@ import org.slf4j.Logger;
  * Stores the rights that peers send, as far as each peer may change them. Thread-safe; it writes
  * the store.
  */
-record RightsReceiver(RightsContext context) {
+record RightsReceiver(RightsContext context, Warnings warnings) {
   private static final Logger LOG = Loggers.get("net");
   private static final int ENTRIES_PER_TRANSACTION = 128;
 
@@ -46,6 +49,8 @@ record RightsReceiver(RightsContext context) {
     TOO_LARGE
   }
 
+  private record Result(String collection, Outcome outcome) {}
+
   /** Returns false if entries were ignored because their collection is not accepted. */
   boolean receive(PeerId peer, List<RightsEntry> entries) {
     if (entries.isEmpty() || !context.views().rules().exchangesRights(peer)) {
@@ -53,6 +58,7 @@ record RightsReceiver(RightsContext context) {
     }
     var isComplete = new AtomicBoolean(true);
     Map<Outcome, DocId> examples = new EnumMap<>(Outcome.class);
+    Map<DocId, Result> results = new LinkedHashMap<>();
     for (int i = 0; i < entries.size(); i += ENTRIES_PER_TRANSACTION) {
       List<RightsEntry> some =
           entries.subList(i, Math.min(entries.size(), i + ENTRIES_PER_TRANSACTION));
@@ -67,11 +73,19 @@ record RightsReceiver(RightsContext context) {
                   .filter(found -> found.policy() != null && !transaction.access().isExternal())
                   .filter(found -> context.rights(transaction, peer, found).areAccepted())
                   .ifPresentOrElse(
-                      found -> examples.put(store(transaction, peer, found, entry), entry.docId()),
+                      found ->
+                          results.put(
+                              entry.docId(),
+                              new Result(found.name(), store(transaction, peer, found, entry))),
                       () -> isComplete.set(false));
             }
           });
     }
+    results.forEach(
+        (docId, result) -> {
+          examples.put(result.outcome, docId);
+          warn(docId, result);
+        });
     examples.forEach((outcome, docId) -> log(peer, outcome, docId));
     return isComplete.get();
   }
@@ -87,24 +101,37 @@ record RightsReceiver(RightsContext context) {
 
   private static void log(PeerId peer, Outcome outcome, DocId docId) {
     if (outcome != Outcome.DONE) {
-      LOG.atWarn()
-          .addKeyValue("Peer", peer)
-          .addKeyValue("DocID", docId)
-          .log(
-              switch (outcome) {
-                case OTHER_OWNER -> "A document has different owners on two nodes; one is kept";
-                case PUBLIC_HERE ->
-                    "A document that the peer protects is public on this node, which had it first."
-                        + " Everybody can read and change the peer's values on this node";
-                case UNTRUSTED ->
-                    "Ignored the rights of a document: the peer did not deliver it first, and is"
-                        + " not the target of a trusted replicator. Its revocations do not apply on this node";
-                case OPENS_FIELD ->
-                    "Ignored rights that open a protected field: the peer lacks its permission";
-                case TOO_LARGE -> "Ignored the rights of a document: too many relationships";
-                default -> "Postponed the rights of a document: it is outside the peer's flows";
-              });
+      LOG.atWarn().addKeyValue("Peer", peer).addKeyValue("DocID", docId).log(describe(outcome));
     }
+  }
+
+  private void warn(DocId docId, Result result) {
+    if (result.outcome != Outcome.DONE) {
+      warnings.add(
+          "rights_" + result.outcome.name().toLowerCase(Locale.ROOT),
+          result.collection,
+          docId.text(),
+          describe(result.outcome),
+          result.outcome == Outcome.DEFERRED
+              ? Warnings.Lifetime.PASSING
+              : Warnings.Lifetime.LASTING);
+    }
+  }
+
+  private static String describe(Outcome outcome) {
+    return switch (outcome) {
+      case OTHER_OWNER -> "A document has different owners on two nodes; one is kept";
+      case PUBLIC_HERE ->
+          "A document that the peer protects is public on this node, which had it first."
+              + " Everybody can read and change the peer's values on this node";
+      case UNTRUSTED ->
+          "Ignored the rights of a document: the peer did not deliver it first, and is"
+              + " not the target of a trusted replicator. Its revocations do not apply on this node";
+      case OPENS_FIELD ->
+          "Ignored rights that open a protected field: the peer lacks its permission";
+      case TOO_LARGE -> "Ignored the rights of a document: too many relationships";
+      default -> "Postponed the rights of a document: it is outside the peer's flows";
+    };
   }
 
   /** Returns whether a deferred entry would be deferred again. Writes nothing. */

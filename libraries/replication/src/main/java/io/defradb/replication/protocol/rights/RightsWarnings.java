@@ -1,23 +1,31 @@
-package io.defradb.db.merge;
+package io.defradb.replication.protocol.rights;
 
 import io.defradb.cache.LruMap;
 import io.defradb.document.DocId;
 import io.defradb.logging.Loggers;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 
-/** Warns of documents whose rights are unknown, once per peer and collection. Thread-safe. */
-public final class RightsWarnings {
+/**
+ * Warns of documents whose rights are unknown: in the status, and once per peer and collection in
+ * the log. Thread-safe.
+ */
+final class RightsWarnings {
   private static final Logger LOG = Loggers.get("net");
   private static final int REMEMBERED_MAX = 10_000;
 
+  private final Warnings status;
+
+  /** Whether the first examined document of each kind, peer and collection was affected. */
   private final Map<List<Object>, Boolean> examined = new LruMap<>(REMEMBERED_MAX);
 
   /** The state of a document whose commits a peer has delivered. */
-  public enum Kind {
+  enum Kind {
     CLOSED("Received documents without their rights. They are closed until these arrive"),
     PUBLIC(
         "Received documents from a peer that does not say whether they are protected. They are public on this node"),
@@ -31,19 +39,39 @@ public final class RightsWarnings {
     }
   }
 
-  /** Logs the first document of a kind, unless {@code isAffected} returns false for it. */
-  public void warn(
+  RightsWarnings(Warnings status) {
+    this.status = status;
+  }
+
+  /**
+   * Warns of a document for which {@code isAffected} returns true. If it returns false for the
+   * first document of a kind, further documents are not examined.
+   */
+  void warn(
       Kind kind,
       String peerId,
       CollectionVersion collection,
       DocId docId,
       BooleanSupplier isAffected) {
+    List<Object> key = List.of(kind, peerId, collection.collectionId());
+    Boolean wasAffected;
     synchronized (examined) {
-      if (examined.put(List.of(kind, peerId, collection.collectionId()), true) != null) {
-        return;
-      }
+      wasAffected = examined.get(key);
     }
-    if (isAffected.getAsBoolean()) {
+    boolean isWarned = (wasAffected == null || wasAffected) && isAffected.getAsBoolean();
+    if (isWarned) {
+      status.add(
+          "rights_" + kind.name().toLowerCase(Locale.ROOT),
+          collection.name(),
+          docId.text(),
+          kind.message,
+          kind == Kind.CLOSED ? Warnings.Lifetime.PASSING : Warnings.Lifetime.LASTING);
+    }
+    boolean isFirst;
+    synchronized (examined) {
+      isFirst = examined.putIfAbsent(key, isWarned) == null;
+    }
+    if (isFirst && isWarned) {
       LOG.atWarn()
           .addKeyValue("Peer", peerId)
           .addKeyValue("Collection", collection.name())
