@@ -6,6 +6,7 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import java.util.Collections;
@@ -27,6 +28,7 @@ public record DeliveryMarks(Map<String, Long> delivered, long settledSeq, Bytes 
 
   private static final DeliveryMarks NONE = new DeliveryMarks(Map.of(), 0, Bytes.EMPTY);
   private static final int FILTERS_MAX = 16;
+  private static final int REMOVED_AT_ONCE = 1_000;
   private static final int VERSION = 1;
 
   public DeliveryMarks {
@@ -86,6 +88,29 @@ public record DeliveryMarks(Map<String, Long> delivered, long settledSeq, Bytes 
     delivered.forEach((filter, seq) -> out.text(filter).varint(seq));
     local.put(
         Space.ACCOUNT, key(collectionId), out.varint(settledSeq).prefixed(examination).toBytes());
+  }
+
+  /** Returns the position up to which a receiver has confirmed one document; 0 if none has. */
+  public static long confirmedSeq(LocalState local, String collectionId, DocId docId) {
+    byte[] stored = local.get(Space.ACCOUNT, documents(collectionId).text(docId.text()).toBytes());
+    return stored == null ? 0 : new ByteSource(stored).varint();
+  }
+
+  /** Stores that a receiver has a document's commits up to a position, although no mark says so. */
+  public static void confirm(LocalState local, String collectionId, DocId docId, long seq) {
+    byte[] key = documents(collectionId).text(docId.text()).toBytes();
+    local.put(Space.ACCOUNT, key, new ByteSink().varint(seq).toBytes());
+  }
+
+  /** Removes some of the confirmations of single documents that these marks cover. */
+  public void removeCovered(LocalState local, String collectionId) {
+    local.list(Space.ACCOUNT, documents(collectionId).toBytes(), REMOVED_AT_ONCE).stream()
+        .filter(entry -> new ByteSource(entry.value()).varint() <= completeSeq())
+        .forEach(entry -> local.delete(Space.ACCOUNT, entry.key()));
+  }
+
+  private static ByteSink documents(String collectionId) {
+    return new ByteSink().octet('c').text(collectionId);
   }
 
   private static byte[] key(String collectionId) {

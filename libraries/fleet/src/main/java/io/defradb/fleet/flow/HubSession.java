@@ -34,6 +34,7 @@ final class HubSession implements FollowerListener {
   private final PeerProblems describer;
   private final LogFollower follower;
   private final DeliveryCheck delivery;
+  private final WithheldCheck withheld;
   private final StallWatch watch;
   private final long startNanos;
   private Set<String> acceptedIds = Set.of();
@@ -67,6 +68,7 @@ final class HubSession implements FollowerListener {
             describer,
             this);
     this.delivery = new DeliveryCheck(services, scope, connection, context.onChange());
+    this.withheld = new WithheldCheck(services.accounting(), scope, connection, context.onChange());
     this.watch = new StallWatch(services.database(), scope, connection, onStall);
     this.startNanos = services.host().loop().nanoTime();
   }
@@ -87,6 +89,7 @@ final class HubSession implements FollowerListener {
         () -> {
           isCaughtUp = false;
           configure(true);
+          withheld.request();
           follower.wake(context.round().getAsLong());
           context.onChange().run();
         });

@@ -12,6 +12,7 @@ import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.multiformats.Cid;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -179,6 +180,27 @@ class FleetAccountTest {
 
     awaitEntries("no_flow Reading 1");
     assertThat(count(hub, "Reading")).isOne();
+  }
+
+  @Test
+  void givenAReadingThatArrivedWithoutAnAcknowledgement_whenItsFlowEnds_thenItIsNotWithheld() {
+    offline(
+        () -> {
+          DocId arrived = create(north, "Reading", "{'site':'north','value':1}");
+          create(north, "Reading", "{'site':'north','value':2}");
+          Cid head =
+              north
+                  .replica()
+                  .database()
+                  .read(it -> it.commits().compositeHeads(arrived))
+                  .orElseThrow()
+                  .get(0);
+          hub.replica().merge("Reading", head, north.replica().below(head));
+          SimulatedFleet.apply(
+              hub, YAML.replace(READING_FLOW, "direction: down, filter: site = x"));
+        });
+
+    awaitEntries("no_flow Reading 1");
   }
 
   @Test

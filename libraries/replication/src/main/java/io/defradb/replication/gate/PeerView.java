@@ -281,10 +281,16 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     return passesPolicy(collection, docId);
   }
 
-  /** Returns whether the peer may learn that a commit which it could have pushed has arrived. */
+  /**
+   * Returns whether the peer may learn that a commit has arrived which is its own, or which it may
+   * push.
+   */
   public boolean mayCheckDelivery(LogEntry entry) {
-    return collection(LoggedCollection.id(transaction, entry))
-        .filter(it -> receives(it) && (it.policy() == null || sharesRights()))
+    return transaction
+        .catalog()
+        .activeById(LoggedCollection.id(transaction, entry))
+        .filter(it -> it.policy() == null || sharesRights())
+        .filter(it -> (isExchanged(it) && receives(it)) || hasContributed(entry))
         .isPresent();
   }
 

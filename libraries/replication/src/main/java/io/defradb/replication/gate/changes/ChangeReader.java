@@ -86,7 +86,7 @@ public final class ChangeReader implements AutoCloseable {
       return page.thenApply(PullPage::encode);
     }
     if (request instanceof PullRequest.Check check) {
-      return caller.readAs(principal, view -> CheckResult.of(check, instance, view).encode());
+      return caller.read(view -> CheckResult.of(check, instance, view).encode());
     }
     return caller.readAs(
         principal,

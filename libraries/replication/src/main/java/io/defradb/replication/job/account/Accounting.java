@@ -10,11 +10,14 @@ import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.DeliveryMarks;
 import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.account.Reason;
+import io.defradb.db.log.LogEntry;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.PeerAccount;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.replication.job.replicator.Backlog;
@@ -219,6 +222,35 @@ public final class Accounting implements DeliveryProgress {
     return outbound(snapshot).undelivered(collection);
   }
 
+  /** Returns withheld commits that an earlier filter may have sent without an acknowledgement. */
+  public synchronized List<Cid> possiblyDelivered(int max) {
+    try (Transaction transaction = database.begin(true)) {
+      withheld.update(transaction, outbound(transaction).rules());
+      return withheld
+          .olderThanRules()
+          .sorted()
+          .limit(max)
+          .flatMap(seq -> transaction.log().entry(seq).map(LogEntry::cid).stream())
+          .toList();
+    }
+  }
+
+  /** Stores that a destination has some commits that count as withheld. */
+  public synchronized void confirm(List<Cid> commits) {
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> {
+          for (Cid commit : commits) {
+            LogEntry entry = transaction.commits().entry(commit).orElse(null);
+            if (entry != null && entry.docId() != null) {
+              String id = LoggedCollection.id(transaction, entry);
+              DeliveryMarks.confirm(transaction.local(), id, entry.docId(), entry.seq());
+            }
+          }
+        });
+    withheld.invalidate();
+  }
+
   /** Stores what a replicator has delivered. Call it before its filters or collections change. */
   public void noteDelivered(PeerId peer) {
     Map<String, PushProgress.Delivered> delivered = new HashMap<>();
@@ -304,6 +336,7 @@ public final class Accounting implements DeliveryProgress {
                   DeliveryMarks next = change.apply(old);
                   if (!next.equals(old)) {
                     next.write(transaction.local(), id);
+                    next.removeCovered(transaction.local(), id);
                   }
                 }));
   }

@@ -110,6 +110,7 @@ final class WithheldRule {
 
   private boolean isDelivered(DocId docId, long seq) {
     return seq <= marks.completeSeq()
+        || seq <= DeliveryMarks.confirmedSeq(transaction.local(), collection.collectionId(), docId)
         || earlier.entrySet().stream()
             .anyMatch(
                 mark ->

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Counts the withheld documents of one collection while the log is read. It names the first
@@ -25,6 +26,9 @@ import java.util.function.Predicate;
 final class WithheldTally {
   /** The signature of the rule by which the entries were judged. */
   final String signature;
+
+  /** The end of the log when that rule took effect. */
+  final long ruleSeq;
 
   /** The last entry that was examined. */
   long examinedSeq;
@@ -44,7 +48,8 @@ final class WithheldTally {
     long lastSeq;
   }
 
-  WithheldTally(String signature, long examinedSeq) {
+  WithheldTally(String signature, long ruleSeq, long examinedSeq) {
+    this.ruleSeq = ruleSeq;
     this.signature = signature;
     this.examinedSeq = examinedSeq;
   }
@@ -102,6 +107,13 @@ final class WithheldTally {
     groups.values().removeIf(group -> group.named.isEmpty() && group.unnamed == 0);
   }
 
+  /** Returns the positions of the named commits that were made under another rule. */
+  Stream<Long> olderThanRule() {
+    return groups.values().stream()
+        .flatMap(group -> group.named.values().stream())
+        .filter(seq -> seq <= ruleSeq);
+  }
+
   boolean hasUnnamed() {
     return groups.values().stream().anyMatch(group -> group.unnamed > 0);
   }
@@ -134,7 +146,7 @@ final class WithheldTally {
   }
 
   Bytes encode() {
-    var out = new ByteSink().text(signature).varint(examinedSeq).bool(isStale);
+    var out = new ByteSink().text(signature).varint(ruleSeq).varint(examinedSeq).bool(isStale);
     out.varint(groups.size());
     groups.forEach(
         (reason, group) -> {
@@ -151,7 +163,7 @@ final class WithheldTally {
       return Optional.empty();
     }
     var in = new ByteSource(stored.unsafeArray());
-    var tally = new WithheldTally(in.text(), in.varint());
+    var tally = new WithheldTally(in.text(), in.varint(), in.varint());
     tally.isStale = in.bool();
     for (int i = in.count(); i > 0; i--) {
       Reason reason = Reason.ofLabel(in.text()).orElse(null);

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +45,7 @@ final class WithheldWrites {
   }
 
   private static WithheldTally recounted(@Nullable WithheldTally old, WithheldRule rule) {
-    return old != null && !old.isStale ? old : begin(rule);
+    return old == null ? begin(rule) : old.isStale ? again(old, rule) : old;
   }
 
   /** Lets the next update count the stale tallies again, as often as their size allows. */
@@ -56,7 +57,7 @@ final class WithheldWrites {
           && tally.isStale
           && tally.examinedSeq - rule.marks.completeSeq()
               < roundsSinceRecount * ENTRIES_PER_ROUND) {
-        tallies.put(rule.collection.collectionId(), begin(rule));
+        tallies.put(rule.collection.collectionId(), again(tally, rule));
         roundsSinceRecount = 0;
       }
     }
@@ -67,8 +68,23 @@ final class WithheldWrites {
     return Optional.ofNullable(tallies.get(collectionId));
   }
 
+  private static WithheldTally again(WithheldTally old, WithheldRule rule) {
+    return new WithheldTally(old.signature, old.ruleSeq, rule.marks.completeSeq());
+  }
+
   private static WithheldTally begin(WithheldRule rule) {
-    return new WithheldTally(rule.signature(), rule.marks.completeSeq());
+    return new WithheldTally(
+        rule.signature(), rule.transaction.log().newestSeq(), rule.marks.completeSeq());
+  }
+
+  /** Returns the positions of the named commits that were made under other filters. */
+  Stream<Long> olderThanRules() {
+    return tallies.values().stream().flatMap(WithheldTally::olderThanRule);
+  }
+
+  /** Notes that documents have left the tallies without an entry in the log. */
+  void invalidate() {
+    tallies.values().forEach(tally -> tally.isStale |= tally.hasUnnamed());
   }
 
   private WithheldTally tally(WithheldRule rule) {
@@ -94,7 +110,7 @@ final class WithheldWrites {
           entry = entries.next()) {
         DocId docId = entry.docId();
         if (entry.kind() == LogEntry.Kind.GAP) { // documents were removed
-          open.values().forEach(it -> it.tally.isStale |= it.tally.hasUnnamed());
+          invalidate();
         } else if (docId != null) {
           String id = LoggedCollection.id(transaction, entry);
           Examination next = open.get(id);

@@ -1,0 +1,63 @@
+package io.defradb.fleet.flow;
+
+import io.defradb.libp2p.host.Connection;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.changes.PullRequest;
+import io.defradb.replication.job.account.Accounting;
+import io.defradb.replication.protocol.pull.PullClient;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Task;
+import io.defradb.schedule.TaskScope;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Asks a hub for the commits that count as withheld since a flow has changed. The hub has such a
+ * commit if its acknowledgement was lost, or came after the change. Used in its scope only.
+ */
+final class WithheldCheck {
+  /** The last pushes of the previous flows end within this time. */
+  private static final Duration DELAY = Duration.ofSeconds(10);
+
+  private final Accounting accounting;
+  private final TaskScope scope;
+  private final PullClient client;
+  private final Runnable onChange;
+  private final Task task;
+
+  WithheldCheck(Accounting accounting, TaskScope scope, Connection connection, Runnable onChange) {
+    this.accounting = accounting;
+    this.scope = scope;
+    this.client = new PullClient(connection);
+    this.onChange = onChange;
+    this.task = scope.task(Backoff.LOCAL, this::ask);
+  }
+
+  /** Schedules a check, because the connection is new or the plan may have changed. */
+  void request() {
+    task.request(DELAY);
+  }
+
+  private Outcome ask() {
+    List<Cid> commits = accounting.possiblyDelivered(PullRequest.COMMITS_MAX);
+    if (!commits.isEmpty()) {
+      scope.after(
+          client.check(new PullRequest.Check(Bytes.EMPTY, commits)),
+          result -> {
+            List<Cid> present =
+                result.present().stream()
+                    .filter(i -> i < commits.size())
+                    .mapToObj(commits::get)
+                    .toList();
+            if (!present.isEmpty()) {
+              accounting.confirm(present);
+              onChange.run();
+              request(); // further documents take their places
+            }
+          });
+    }
+    return Outcome.DONE;
+  }
+}
