@@ -2,7 +2,10 @@ package io.defradb.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
 import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
@@ -104,5 +107,19 @@ class FleetMetricsTest {
         .filteredOn(line -> line.startsWith("defradb_fleet_member_state"))
         .hasSize(FleetMetrics.MEMBERS_MAX)
         .contains("defradb_fleet_member_state{member=\"last\",state=\"silent\"} 1.0");
+  }
+
+  @Test
+  void givenARevokedMemberWithARepeatedLoss_whenScraped_thenOnlyItsAccountHasSeries() {
+    AccountEntry loss = AccountEntry.of(Reason.ERASED, "Part", 2, List.of());
+    var account = new MemberAccount(List.of(loss, loss), List.of(), 0, 0, Duration.ZERO, List.of());
+
+    assertThat(
+            scrape(
+                List.of(member("gone", State.REVOKED, REPORT.with(List.of(), List.of(), account)))))
+        .filteredOn(line -> line.contains("gone"))
+        .containsExactlyInAnyOrder(
+            "defradb_fleet_member_undelivered{collection=\"Part\",member=\"gone\",reason=\"erased\",state=\"lost\"} 4.0",
+            "defradb_fleet_member_undelivered{collection=\"\",member=\"gone\",reason=\"\",state=\"withheld\"} 0.0");
   }
 }

@@ -103,7 +103,9 @@ class FleetCommandsTest {
             "",
             () ->
                 List.of(
-                    FleetApplyCommand.command(() -> true), FleetMemberCommands.revoke(() -> true))),
+                    AcknowledgeCommands.ofMember(() -> true),
+                    FleetApplyCommand.command(() -> true),
+                    FleetMemberCommands.revoke(() -> true))),
         reply,
         line);
   }
@@ -298,5 +300,27 @@ class FleetCommandsTest {
 
     assertThat(folder.resolve("old.key")).hasContent("another key");
     assertThat(requests).noneMatch(request -> request.startsWith("key/remove"));
+  }
+
+  @Test
+  void givenAMembersEntries_whenAcknowledged_thenOnlyThoseShownOrNamedAreSentAfterAConfirmation() {
+    responses.put(
+        "status",
+        """
+        {"members":[{"name":"pump","report":{"account":{
+         "entries":[{"id":"a1","text":"3 are lost"}],"warnings":[{"id":"b2","text":"a conflict"}]}}}]}\
+        """);
+
+    assertThat(run("acknowledge pump").err()).contains("--yes");
+    assertThat(runOnTerminal("n\n", "acknowledge pump").exit()).isOne();
+    assertThat(run("acknowledge other --yes").err()).contains("no member with this name");
+    assertThat(runOnTerminal("y\n", "acknowledge pump").out()).contains("[a1] 3 are lost", "[b2]");
+    assertThat(run("acknowledge pump b2").out()).doesNotContain("a1");
+
+    assertThat(requests)
+        .filteredOn(request -> request.startsWith("acknowledge"))
+        .containsExactly(
+            "acknowledge {\"name\":\"pump\",\"entries\":[\"a1\",\"b2\"]}",
+            "acknowledge {\"name\":\"pump\",\"entries\":[\"b2\"]}");
   }
 }

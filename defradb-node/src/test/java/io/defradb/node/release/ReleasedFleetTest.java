@@ -69,14 +69,15 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
   }
 
   @Test
-  void givenAFlowUp_whenTheMemberWrites_thenTheHubIsEqualAndShowsTheMemberAsOk() throws Exception {
+  void givenAFlowUp_whenTheMemberWrites_thenTheHubIsEqualAndShowsNoFault() throws Exception {
     String kept = member.create(NOBODY, "Reading", "name:'kept',count:1");
     String deleted = member.create(NOBODY, "Reading", "name:'deleted',count:2");
     member.update(NOBODY, "Reading", kept, "count:5");
     member.graphql("mutation{delete_Reading(docID:'" + deleted + "'){_docID}}");
 
     both().awaitEqual(NOBODY, "Reading", "name count", "kept 6");
-    FleetFile.awaitState(hub, memberName, "ok");
+    // A member of this release cannot say what it withholds, which only a later hub knows.
+    FleetFile.awaitState(hub, memberName, joining == RELEASE_1EB69326 ? "unknown" : "ok");
   }
 
   @Test

@@ -55,7 +55,8 @@ final class SyncStarter implements OpenResources.Resource {
             identity.current(),
             directory,
             engine.retention(),
-            engine.erasures());
+            engine.erasures(),
+            engine.taskFailures());
     Sync sync = provider.start(synced, settings, () -> running = null);
     running = sync;
     return sync;

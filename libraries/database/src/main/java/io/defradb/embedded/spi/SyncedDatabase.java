@@ -5,6 +5,8 @@ import io.defradb.db.erasure.Erasures;
 import io.defradb.db.retention.Retention;
 import io.defradb.event.EventBus;
 import io.defradb.identity.Identity;
+import io.defradb.logging.Loggers;
+import io.defradb.logging.TaskFailures;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param identity the identity that signs commits; {@code null} = none
  * @param directory {@code null} = the database is in memory
+ * @param taskFailures the failures of the database's background tasks
  */
 public record SyncedDatabase(
     Database database,
@@ -20,4 +23,23 @@ public record SyncedDatabase(
     @Nullable Identity identity,
     @Nullable Path directory,
     Retention retention,
-    Erasures erasures) {}
+    Erasures erasures,
+    TaskFailures taskFailures) {
+  /** Creates the parts of a database whose background tasks are not watched. */
+  public SyncedDatabase(
+      Database database,
+      EventBus events,
+      @Nullable Identity identity,
+      @Nullable Path directory,
+      Retention retention,
+      Erasures erasures) {
+    this(
+        database,
+        events,
+        identity,
+        directory,
+        retention,
+        erasures,
+        new TaskFailures(Loggers.get("db")));
+  }
+}

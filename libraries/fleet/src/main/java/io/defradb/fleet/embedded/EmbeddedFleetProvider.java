@@ -53,6 +53,7 @@ public final class EmbeddedFleetProvider implements FleetProvider {
 
     try {
       fleet.attach(services.links(), new Rollout(database.database()));
+      fleet.watch(database.taskFailures());
       var changes = new Signal();
       fleet.progress().onChange(changes::raise);
       connect(fleet, services, token);

@@ -325,4 +325,30 @@ class FleetErasureTest {
 
     assertThat(count(hub)).isEqualTo(keepsCommits ? 0 : 1);
   }
+
+  @Test
+  void givenAListedPeer_thenItsStateIsUnknownAndItIsStillNamedAfterItsRemoval() {
+    SimulatedMember plain = fleet.node("plain");
+    plain.leaveFleet();
+    plain.start();
+    SimulatedFleet.apply(
+        hub,
+        YAML
+            + "peers: [{id: %s, name: plain, role: device, labels: {site: north}}]"
+                .formatted(plain.id()));
+    CompletableFuture<?> met = plain.host().connect(hub.addresses()).toCompletableFuture();
+    fleet.await("it has connected", met::isDone);
+    fleet.run(Duration.ofSeconds(20));
+    assertThat(SimulatedFleet.find(hub, "plain").orElseThrow().state())
+        .isEqualTo(MemberStatus.State.UNKNOWN);
+
+    SimulatedFleet.apply(hub, YAML);
+    fleet.run(Duration.ofSeconds(20));
+    String order = erase(hub);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(order, "north", "plain");
+    hub.erasures().forget(plain.id().toString());
+    assertThat(hub.erasures().status(order).isComplete()).isTrue();
+  }
 }

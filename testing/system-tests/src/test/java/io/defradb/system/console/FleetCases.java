@@ -14,6 +14,7 @@ interface FleetCases extends ConsoleCases {
       const members = Array.from({length: 1000}, (none, index) => {
         const n = index + 1;
         const state = n === 500 ? 'failing' : n % 300 === 0 ? 'silent' : n % 250 === 247 ? 'lagging' : 'ok';
+        const withheld = n === 500 ? 12 : 0;
         return {
           name: `pump-${n}`, peerId: 'peer', role: 'device', group: 'main', state,
           labels: {site: n % 2 ? 'south' : 'north'}, hub: n % 3 ? 'hub-a' : 'hub-b',
@@ -22,7 +23,8 @@ interface FleetCases extends ConsoleCases {
             version: '0.2.0', description: state === 'failing' ? 6 : 7,
             descriptionError: state === 'failing' ? arguments[0] : '',
             backlog: state === 'lagging' ? n * 3 : 0, backlogAgeSeconds: n, freeDiskBytes: n * 37e6,
-            rejectedCommits: 0, sentBytes: n * 91e3, receivedBytes: n * 7e3, problems: [],
+            rejectedCommits: 0, sentBytes: n * 91e3, receivedBytes: n * 7e3, account: {withheld, lost: 0},
+            problems: withheld ? ['[5f0c2b7a91de] Changes of 12 documents of Reading are withheld (outside_filter).'] : [],
             notes: n === 500 ? ['The documents of Reading have new DocIDs.'] : []}};
       });
       const fleet = {name: 'farm', self: 'hub-a', description: 7, rejectedConnections: 2, time, members};
@@ -56,6 +58,7 @@ interface FleetCases extends ConsoleCases {
     assertThat(page().texts("button.count")).contains("1,000 members", "1 failing", "3 silent");
     assertThat(page().texts(names)).startsWith("pump-500");
     assertThat(page().see("td.problem").getText()).endsWith(HOSTILE);
+    assertThat(page().texts("td.problem")).anyMatch(text -> text.contains("are withheld"));
     assertThat(page().see("td.remark").getText()).endsWith("new DocIDs.");
     assertThat(page().texts("main img")).isEmpty();
     page().driver.executeScript(THOUSAND_MEMBERS, "the type Reading has no field pressure");
