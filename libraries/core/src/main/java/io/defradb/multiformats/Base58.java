@@ -7,29 +7,42 @@ package io.defradb.multiformats;
 final class Base58 {
   static final String DIGITS = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
 
+  /** The encoder computes this many digits at once, because peer IDs are encoded often. */
+  private static final int GROUP_DIGITS = 5;
+
+  private static final int GROUP_BASE = 58 * 58 * 58 * 58 * 58;
+
   private Base58() {}
 
   static String encode(byte[] bytes) {
-    byte[] digits = new byte[bytes.length * 138 / 100 + 1]; // log 256 / log 58, rounded up
-    int used = 0;
     int zeros = 0;
     while (zeros < bytes.length && bytes[zeros] == 0) {
       zeros++;
     }
-    for (int i = zeros; i < bytes.length; i++) {
-      int carry = bytes[i] & 0xff;
+    int[] groups = new int[bytes.length * 8 / 29 + 1]; // a group holds more than 29 bits
+    int used = 0;
+    for (int i = zeros; i < bytes.length; ) {
+      long carry = 0;
+      int bits = 0;
+      for (; i < bytes.length && bits < Integer.SIZE; bits += Byte.SIZE) {
+        carry = carry << Byte.SIZE | (bytes[i++] & 0xff);
+      }
       for (int at = 0; at < used || carry != 0; at++) {
-        carry += 256 * digits[at];
-        digits[at] = (byte) (carry % 58);
-        carry /= 58;
+        carry += (long) groups[at] << bits;
+        groups[at] = (int) (carry % GROUP_BASE);
+        carry /= GROUP_BASE;
         used = Math.max(used, at + 1);
       }
     }
-    var text = new StringBuilder(zeros + used).append("1".repeat(zeros));
-    for (int at = used - 1; at >= 0; at--) {
-      text.append(DIGITS.charAt(digits[at]));
+    var reversed = new StringBuilder(zeros + used * GROUP_DIGITS);
+    for (int at = 0; at < used; at++) {
+      int group = groups[at];
+      for (int i = 0; at < used - 1 ? i < GROUP_DIGITS : group != 0; i++) {
+        reversed.append(DIGITS.charAt(group % 58));
+        group /= 58;
+      }
     }
-    return text.toString();
+    return reversed.append("1".repeat(zeros)).reverse().toString();
   }
 
   /** Decodes a text; throws {@code INVALID_ARGUMENT}. */

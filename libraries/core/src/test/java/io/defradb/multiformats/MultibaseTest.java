@@ -97,4 +97,16 @@ class MultibaseTest {
           .isEqualTo(Integer.signum(left.toString().compareTo(right.toString())));
     }
   }
+
+  @Test
+  void givenBytesOfAnyLength_whenEncodedInBase58_thenTheyDecodeToThemselves() {
+    var random = new Random(1);
+    for (int i = 0; i < 2_000; i++) {
+      byte[] bytes = new byte[i % 100];
+      for (int at = 0; at < bytes.length; at++) {
+        bytes[at] = (byte) (i < 100 ? -1 : random.nextBoolean() ? 0 : random.nextInt());
+      }
+      assertThat(Base58.decode(Base58.encode(bytes))).isEqualTo(bytes);
+    }
+  }
 }
