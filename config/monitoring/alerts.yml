@@ -113,7 +113,7 @@ groups:
         expr: defradb_retention_alarm == 1
         labels: {severity: critical}
         annotations:
-          summary: "A keeper may have lost documents of {{ $labels.collection }} that {{ $labels.instance }} has evicted"
+          summary: "No reachable keeper has documents of {{ $labels.collection }} that {{ $labels.instance }} has evicted"
       - alert: CertificateExpires
         expr: defradb_tls_certificate_expiry_seconds - time() < 7 * 86400
         for: 5m

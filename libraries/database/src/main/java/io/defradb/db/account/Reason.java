@@ -79,7 +79,12 @@ public enum Reason {
   COUNTER_INEXACT(
       State.LOST,
       "Counters of the documents may lack increments. Their history was cut, and the nodes could"
-          + " not compare their increments. Check the totals, and add what is missing.");
+          + " not compare their increments. Check the totals, and add what is missing."),
+  RETURN_REJECTED(
+      State.WITHHELD,
+      "A device that only reads the documents has changes that this hub has lost. Their history is"
+          + " cut, so only a writer can state them. Let the device's role write, or truncate the"
+          + " collection on the device and acknowledge this.");
 
   private final State state;
   private final String remedy;

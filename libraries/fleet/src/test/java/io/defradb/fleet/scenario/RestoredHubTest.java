@@ -5,15 +5,32 @@ import static io.defradb.replication.testing.RetentionNodes.readings;
 import static io.defradb.replication.testing.RetentionNodes.total;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.acp.Principal;
+import io.defradb.acp.StaffPolicy;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.summary.CounterSum;
+import io.defradb.db.summary.DocumentSummary;
+import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.DocumentHeads;
+import io.defradb.replication.protocol.keeper.KeeperClient;
+import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.replication.testing.SimulatedDisk;
+import io.defradb.replication.testing.SimulatedStaff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** A hub that was restored from an older copy agrees with its devices again. */
@@ -111,5 +128,100 @@ class RestoredHubTest {
     fleet.await("the register has returned", () -> readings(hub).toString().contains("edition 19"));
     fleet.run(Duration.ofMinutes(2));
     assertThat(readings(hub).stream().mapToLong(it -> it.get("total").asLong()).sum()).isEqualTo(7);
+    assertThat(hub.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.RETURN_REJECTED, READING, 1, List.of(counted)));
+
+    SimulatedFleet.apply(
+        hub, YAML.replace("{read: [Reading]}", "{read: [Reading], write: [Reading]}"));
+    hub.kill();
+    hub.start();
+    fleet.await("they agree", () -> readings(hub).equals(readings(panel)));
+    assertThat(hub.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenACutDocumentOutsideTheFilterOfItsDevice_thenItsSummaryIsRejected() {
+    SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "south"));
+    meter.kill();
+    meter.ignoreOwnRights();
+    meter.start();
+    fleet.run(Duration.ofSeconds(10));
+    var dropping = Set.of(RetentionPolicy.Option.DROP_UNCONFIRMED);
+    meter
+        .retention()
+        .set(READING, new RetentionPolicy(null, "", 0, 1, null, List.of(), 0, "", dropping));
+    DocId docId = create(meter);
+    change(meter, docId, "{\"total\":1}", 10);
+    assertThat(cutCommits(meter)).isPositive();
+    List<String> heads = meter.replica().tips().keySet().stream().map(Cid::toString).toList();
+
+    var fetched =
+        hub.replication()
+            .fetch(
+                meter.asTarget(false).peer(),
+                READING,
+                List.of(new DocumentHeads(docId.text(), heads, List.of())),
+                Principal.ANONYMOUS)
+            .toCompletableFuture();
+    fleet.await("the fetch has ended", fetched::isDone);
+
+    assertThat(fetched.join().get(0).error()).contains("outside the filter");
+    assertThat(readings(hub)).isEmpty();
+  }
+
+  @Test
+  void givenADeviceThatOnlySends_thenASummaryShowsItNoIncrementOfAnotherWriter() {
+    SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "north"));
+    DocId docId = create(hub);
+    change(hub, docId, "{\"total\":1}", 3);
+    List<Cid> known =
+        hub.replica().log(0).stream().map(LogEntry::cid).filter(Objects::nonNull).toList();
+    var request =
+        new KeeperRequest.Summary(
+            hub.replica().collectionId(READING),
+            new SummaryRequest(docId, true, Long.MAX_VALUE, known));
+
+    var response =
+        new KeeperClient(meter.host())
+            .send(hub.addresses(), request)
+            .thenApply(DocumentSummary::read)
+            .toCompletableFuture();
+    fleet.await("the hub has responded", response::isDone);
+
+    // It may fetch back the unsigned commits that every creator of the key writes alike.
+    assertThat(CounterSum.decode(response.join().fields().get("total").sum()).total()).isEqualTo(7);
+  }
+
+  @Test
+  void givenAProtectedDocumentWithACutHistory_thenTheHubGetsItsOwnerAndItsSecretField() {
+    String yaml =
+        "name: firm\nhubs: [{name: hub-a}]\nretention: [{collection: Employee, keepHistory: 2}]\nschema: |\n  "
+            + SimulatedStaff.SDL.replace("POLICY", "staff")
+            + "\npolicies:\n  staff:\n"
+            + StaffPolicy.POLICY.indent(4);
+    var firm = new SimulatedFleet(2, yaml, true);
+    SimulatedMember office = firm.join("office", "device", Map.of());
+    SimulatedDisk.Copy copy = firm.hub.disk().copy();
+    DocId ann = SimulatedStaff.create(office, "Ann", "new");
+    for (int i = 0; i < 20; i++) {
+      SimulatedStaff.set(office, ann, i < 10 ? "{'review':'" + i + "'}" : "{'grade':" + i + "}");
+    }
+    firm.await("it has cut", () -> cutCommits(office) > 10);
+
+    firm.hub.kill();
+    firm.hub.disk().restore(copy);
+    firm.hub.start();
+
+    firm.await(
+        "the hub shows it",
+        () ->
+            firm.hub
+                .replica()
+                .state()
+                .get("Employee")
+                .equals(office.replica().state().get("Employee")));
+    assertThat(SimulatedStaff.review(firm.hub, SimulatedStaff.OWNER, ann))
+        .contains(new Value.Text("9"));
+    assertThat(SimulatedStaff.review(firm.hub, Principal.ANONYMOUS, ann)).isEmpty();
   }
 }

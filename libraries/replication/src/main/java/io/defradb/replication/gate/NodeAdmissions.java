@@ -46,6 +46,11 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
   }
 
   @Override
+  public boolean onlyReturns(String peerId, CollectionVersion collection) {
+    return current.get().onlyReturns(PeerId.parse(peerId), collection);
+  }
+
+  @Override
   public Session begin(Transaction transaction, String peerId, Rejections rejections) {
     return new PeerSession(transaction, PeerId.parse(peerId), rejections);
   }

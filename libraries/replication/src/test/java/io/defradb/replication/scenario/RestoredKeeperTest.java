@@ -281,7 +281,7 @@ class RestoredKeeperTest extends RetentionNodes {
   }
 
   private static LongStream seeds() {
-    return LongStream.rangeClosed(1, Long.getLong("defradb.seeds", 2));
+    return LongStream.rangeClosed(1, Long.getLong("restore.seeds", 2));
   }
 
   private int writeRandomly(SimulatedNode node, Random random) {

@@ -35,6 +35,19 @@ public record KeeperCalls(MemoryNetwork network, SimulatedNode from, SimulatedNo
         send(begin(2).prefixed(uuid(docId)).cids(List.of(commit)).cids(List.of(commit))));
   }
 
+  /** Returns whether the keeper summarizes a note. */
+  public boolean showsSummary(DocId docId, Cid commit) {
+    return send(
+            begin(4).prefixed(uuid(docId)).bool(true).varint(Long.MAX_VALUE).cids(List.of(commit)))
+        != null;
+  }
+
+  /** Returns whether the keeper lists a note among those that the caller has written. */
+  public boolean lists(DocId docId) {
+    ByteSource in = send(begin(5).text("{}").prefixed(uuid(docId)).varint(1).prefixed(uuid(docId)));
+    return in != null && in.count() > 0;
+  }
+
   /** Returns whether the keeper reports the age of a commit. */
   public boolean showsAge(Cid commit) {
     return isPositive(send(begin(3).cids(List.of(commit))));

@@ -63,6 +63,8 @@ public enum PeerProbe {
       Cid head = SiteNotes.head(exchange.home, exchange.docId);
       if (calls.confirms(exchange.docId, List.of(head), false)
           || calls.showsAge(head)
+          || calls.showsSummary(exchange.docId, head)
+          || calls.lists(exchange.docId)
           || calls.showsHeight(exchange.docId, head)) {
         return Result.REVEALED;
       }
