@@ -9,14 +9,19 @@ import io.defradb.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +45,7 @@ class FleetOutagesTest {
   Path folder;
 
   private final List<Machine> machines = new ArrayList<>();
+  private final Map<Fault, Integer> faults = new TreeMap<>();
   private Random random;
   private Machine hubA;
   private Machine hubB;
@@ -49,7 +55,6 @@ class FleetOutagesTest {
   private enum Fault {
     KILL,
     CUT,
-    CUT_OF_TWO,
     RESTORE
   }
 
@@ -65,6 +70,7 @@ class FleetOutagesTest {
   }
 
   @ParameterizedTest
+  @Timeout(value = 40, unit = TimeUnit.MINUTES)
   @Seeds(name = "outages", count = 1)
   void givenKillsCutsAndRestores_thenOnlyTheLastSecondOfACutIsLostAndTheCheckAgrees(int seed)
       throws Exception {
@@ -73,16 +79,9 @@ class FleetOutagesTest {
     workload = new Workload(machines, random);
     follower = new FeedFollower(hubB);
     machines.forEach(Machine::backUp);
-    var faults = new TreeMap<Fault, Integer>();
-    for (int step = 0; step < FAULTS; step++) {
-      awaitWrites(random.nextInt(WRITES_BETWEEN_FAULTS_MAX));
-      if (step == FAULTS / 2) {
-        changeSchemaAndCutPower();
-      }
-      Fault fault = Fault.values()[random.nextInt(Fault.values().length)];
-      inject(fault);
-      faults.merge(fault, 1, Integer::sum);
-    }
+    injectFaults(FAULTS / 2);
+    changeSchemaAndCutPower();
+    injectFaults(FAULTS - FAULTS / 2);
     machines.forEach(workload::pause);
 
     awaitOnBothHubs(workload.acknowledged());
@@ -96,7 +95,7 @@ class FleetOutagesTest {
           .isZero();
     }
     follower.finish();
-    report(faults);
+    report();
   }
 
   /** Cuts the power of each member directly after its first start, founding or join. */
@@ -112,15 +111,20 @@ class FleetOutagesTest {
     hubA.launch();
     hubA.awaitQuery("{ __typename }");
     apply(Workload.SDL);
-    cutAndStart(List.of(hubA));
-    for (Machine member : machines.subList(1, machines.size())) {
+    hubA.cutPower(random);
+    start(List.of(hubA));
+    List<Machine> members = machines.subList(1, machines.size());
+    for (Machine member : members) {
       String role =
           member.site.isEmpty() ? "'role':'hub'" : "'labels':{'site':'" + member.site + "'}";
       String request = "{'name':'%s',%s}".formatted(member.name, role).replace('\'', '"');
       member.launch("--join", hubA.send("POST", "/fleet/invite", request).get("token").asText());
-      member.awaitQuery(TYPES);
-      cutAndStart(List.of(member));
     }
+    for (Machine member : members) {
+      member.awaitQuery(TYPES);
+      member.cutPower(random);
+    }
+    start(members);
   }
 
   private Machine add(String name, String site) throws Exception {
@@ -148,34 +152,46 @@ class FleetOutagesTest {
 
   private void changeSchemaAndCutPower() throws Exception {
     apply(Workload.SDL.replace("value: Int", "value: Int unit: String"));
-    cutAndStart(List.of(hubA));
+    hubA.cutPower(random);
+    start(List.of(hubA));
     hubA.graphql("{ Reading(limit: 1) { unit } }");
   }
 
-  private void inject(Fault fault) throws Exception {
-    var shuffled = new ArrayList<>(machines);
-    Collections.shuffle(shuffled, random);
-    Machine victim = shuffled.get(0);
-    System.out.println(fault + " of " + shuffled.subList(0, fault == Fault.CUT_OF_TWO ? 2 : 1));
-    switch (fault) {
-      case KILL -> {
-        victim.kill();
-        start(List.of(victim));
+  /** Lets up to four machines fail together, until there have been that many faults. */
+  private void injectFaults(int count) throws Exception {
+    int left = count;
+    while (left > 0) {
+      awaitWrites(random.nextInt(WRITES_BETWEEN_FAULTS_MAX));
+      var shuffled = new ArrayList<>(machines);
+      Collections.shuffle(shuffled, random);
+      List<Machine> victims = shuffled.subList(0, Math.min(left, 1 + random.nextInt(4)));
+      fail(victims);
+      left -= victims.size();
+      if (random.nextInt(3) == 0) {
+        shuffled.get(shuffled.size() - 1).backUp();
       }
-      case CUT -> cutAndStart(List.of(victim));
-      case CUT_OF_TWO -> cutAndStart(shuffled.subList(0, 2));
-      case RESTORE -> restore(victim);
-    }
-    if (random.nextInt(4) == 0) {
-      shuffled.get(2).backUp();
     }
   }
 
-  private void cutAndStart(List<Machine> victims) throws Exception {
+  /** Only the first victim can be restored, because two restores can take all copies of a write. */
+  private void fail(List<Machine> victims) throws Exception {
+    Machine restored = random.nextBoolean() ? victims.get(0) : null;
     for (Machine victim : victims) {
-      victim.cutPower(random);
+      Fault fault =
+          victim.equals(restored) ? Fault.RESTORE : random.nextInt(3) == 0 ? Fault.KILL : Fault.CUT;
+      System.out.println(LocalTime.now(ZoneId.systemDefault()) + " " + fault + " of " + victim);
+      faults.merge(fault, 1, Integer::sum);
+      switch (fault) {
+        case KILL -> victim.kill();
+        case CUT -> victim.cutPower(random);
+        case RESTORE -> restore(victim);
+      }
     }
     start(victims);
+    victims.forEach(workload::resume);
+    if (hubB.equals(restored)) {
+      follower = new FeedFollower(hubB);
+    }
   }
 
   private void start(List<Machine> stopped) throws Exception {
@@ -191,17 +207,11 @@ class FleetOutagesTest {
   private void restore(Machine victim) throws Exception {
     workload.pause(victim);
     awaitOnBothHubs(workload.acknowledged());
-    boolean isFollowed = victim.equals(hubB);
-    if (isFollowed) {
+    if (victim.equals(hubB)) {
       follower.finish();
     }
     victim.kill();
     victim.restore();
-    start(List.of(victim));
-    workload.resume(victim);
-    if (isFollowed) {
-      follower = new FeedFollower(hubB);
-    }
   }
 
   private void awaitWrites(int count) {
@@ -238,7 +248,7 @@ class FleetOutagesTest {
         .untilAsserted(assertion);
   }
 
-  private void report(TreeMap<Fault, Integer> faults) throws Exception {
+  private void report() throws Exception {
     List<Write> writes = workload.acknowledged();
     List<Duration> lost =
         writes.stream()

@@ -58,7 +58,10 @@ final class Machine implements AutoCloseable {
   private final Path root;
   private final Map<Integer, Instant> cutByRun = new ConcurrentHashMap<>();
   private volatile int run;
-  private @Nullable Process process;
+  private volatile @Nullable Process process;
+
+  /** Frees the loop device of a test that is aborted. */
+  private final Thread cleanup = new Thread(this::release);
 
   Machine(Path parent, String name, String site) throws IOException, InterruptedException {
     this.name = name;
@@ -66,6 +69,7 @@ final class Machine implements AutoCloseable {
     this.folder = parent.resolve(name);
     this.disk = new LoopDisk(folder);
     this.root = disk.folder().resolve("node");
+    Runtime.getRuntime().addShutdownHook(cleanup);
   }
 
   /** Starts the process without waiting for it. */
@@ -164,6 +168,11 @@ final class Machine implements AutoCloseable {
 
   @Override
   public void close() {
+    Runtime.getRuntime().removeShutdownHook(cleanup);
+    release();
+  }
+
+  private void release() {
     if (process != null) {
       kill();
     }
