@@ -82,6 +82,9 @@ final class DescriptionCodec {
 
   private static void write(ObjectNode root, Layout layout) {
     root.put("name", layout.name()).put("signsWholeCommits", layout.signsWholeCommits());
+    if (!layout.movedTypes().isEmpty()) {
+      put(root, "moveDocuments", layout.movedTypes());
+    }
     for (Hub hub : layout.hubs()) {
       put(
           add(root, "hubs").put("name", hub.name()).put("group", hub.group()),
@@ -213,7 +216,8 @@ final class DescriptionCodec {
                     text(it, "name"),
                     text(it, "role"),
                     map(it.path("labels"), JsonNode::asText))),
-        root.path("signsWholeCommits").asBoolean());
+        root.path("signsWholeCommits").asBoolean(),
+        texts(root.path("moveDocuments")));
   }
 
   private static Flow flow(JsonNode flow) {

@@ -10,6 +10,7 @@ import java.util.TreeMap;
  *
  * @param roles by name, without the role of hubs
  * @param retention in the order of the file; the first rule that selects a member applies
+ * @param movedTypes the types whose documents a member may move if its type has another ID
  */
 public record Layout(
     String name,
@@ -19,7 +20,8 @@ public record Layout(
     List<Flow> flows,
     List<RetentionRule> retention,
     List<ListedPeer> peers,
-    boolean signsWholeCommits) {
+    boolean signsWholeCommits,
+    List<String> movedTypes) {
   /** Copies the collections. */
   public Layout {
     hubs = List.copyOf(hubs);
@@ -28,10 +30,12 @@ public record Layout(
     flows = List.copyOf(flows);
     retention = List.copyOf(retention);
     peers = List.copyOf(peers);
+    movedTypes = movedTypes.stream().distinct().sorted().toList();
   }
 
   /** Returns the same layout with other retention rules. */
   public Layout withRetention(List<RetentionRule> rules) {
-    return new Layout(name, hubs, groups, roles, flows, rules, peers, signsWholeCommits);
+    return new Layout(
+        name, hubs, groups, roles, flows, rules, peers, signsWholeCommits, movedTypes);
   }
 }

@@ -52,7 +52,8 @@ public final class EmbeddedFleetProvider implements FleetProvider {
             fleet::rules);
 
     try {
-      fleet.attach(services.links(), new Rollout(database.database()));
+      // A typed collection adds its own type before the join, and objects are found by their keys.
+      fleet.attach(services.links(), new Rollout(database.database(), true));
       fleet.watch(database.taskFailures());
       var changes = new Signal();
       fleet.progress().onChange(changes::raise);

@@ -18,8 +18,13 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Makes the catalog of one transaction conform to the definitions of a description. */
-record Installation(Transaction transaction, Catalog catalog, Definitions definitions) {
+/**
+ * Makes the catalog of one transaction conform to the definitions of a description.
+ *
+ * @param mayMove tells by the name of a type whether its documents may get new DocIDs
+ */
+record Installation(
+    Transaction transaction, Catalog catalog, Definitions definitions, Predicate<String> mayMove) {
   /** The creator that is recorded with a fleet's policies. */
   private static final Principal CREATOR = new Principal("fleet");
 
@@ -50,7 +55,7 @@ record Installation(Transaction transaction, Catalog catalog, Definitions defini
           types.apply(
               transaction,
               new SchemaOffer(definitions.versions(), List.of()),
-              new SchemaImport.Request(List.of(), true, principal));
+              new SchemaImport.Request(List.of(), this::requireMovable, principal));
     } catch (DefraException failure) {
       List<String> unique =
           after.indexes().stream()
@@ -66,6 +71,21 @@ record Installation(Transaction transaction, Catalog catalog, Definitions defini
       after.write(transaction.local());
     }
     return result;
+  }
+
+  private boolean requireMovable(CollectionVersion local) {
+    if (!mayMove.test(local.name())) {
+      throw new DefraException(
+          ErrorCode.STRANDS_DATA,
+          "this node's "
+              + local.name()
+              + " has another ID than the fleet's, so its documents ("
+              + transaction.documents(Principal.NODE).count(local, false)
+              + ") would be moved: they would get new DocIDs, lose their history and enter the flows. Confirm that with `moveDocuments: ["
+              + local.name()
+              + "]` in the fleet's file, or export the documents and drop the collection");
+    }
+    return true;
   }
 
   private void addPolicy(NamedPolicy policy) {

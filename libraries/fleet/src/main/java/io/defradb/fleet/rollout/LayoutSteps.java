@@ -71,6 +71,11 @@ final class LayoutSteps {
   /** Returns the details of each part, by a phrase that identifies the part. */
   private static Map<String, String> parts(Layout layout) {
     Map<String, String> parts = new LinkedHashMap<>();
+    for (String type : layout.movedTypes()) {
+      parts.put(
+          "permission to move documents of " + type,
+          "where a member's type has another ID, they get new DocIDs and lose their history");
+    }
     for (Hub hub : layout.hubs()) {
       parts.put(
           "hub " + hub.name(),

@@ -38,9 +38,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Derives a fleet's next description from a file, and applies descriptions. Thread-safe. */
-public record Rollout(Database database) {
+/**
+ * Derives a fleet's next description from a file, and applies descriptions. Thread-safe.
+ *
+ * @param movesDocuments whether documents get the fleet's IDs even if the description does not
+ *     allow it
+ */
+public record Rollout(Database database, boolean movesDocuments) {
   private static final Logger LOG = Loggers.get("fleet");
+
+  /** Creates a rollout that moves only the documents which the description names. */
+  public Rollout(Database database) {
+    this(database, false);
+  }
 
   /**
    * The effect that a file would have.
@@ -132,10 +142,14 @@ public record Rollout(Database database) {
     return result;
   }
 
-  private static Result install(
+  private Result install(
       Database target, Transaction transaction, Description description, Principal principal) {
     SchemaImport.Result imported =
-        new Installation(transaction, transaction.catalog(), description.definitions())
+        new Installation(
+                transaction,
+                transaction.catalog(),
+                description.definitions(),
+                type -> movesDocuments || description.layout().movedTypes().contains(type))
             .run(new SchemaImport(target), principal);
     List<String> notes = new ArrayList<>();
     imported.collections().stream()
@@ -156,7 +170,7 @@ public record Rollout(Database database) {
    * Finds the views, filters and retention rules that are invalid, or that need types which only
    * this node has.
    */
-  private static void tryOnNewMember(Description description) {
+  private void tryOnNewMember(Description description) {
     var settings =
         new EngineSettings(
             StoreLocation.MEMORY,

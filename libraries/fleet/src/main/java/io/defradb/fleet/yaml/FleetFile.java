@@ -36,7 +36,8 @@ public record FleetFile(
         "flows",
         "retention",
         "peers",
-        "signatures");
+        "signatures",
+        "moveDocuments");
     String name = file.get("name").name();
     Map<String, String> policies = new LinkedHashMap<>();
     file.get("policies")
@@ -64,7 +65,8 @@ public record FleetFile(
             new RetentionReader(types, hubs, roles.keySet(), reader.flows())
                 .read(file.get("retention")),
             MemberReader.peers(file.get("peers"), hubs, roles.keySet(), reader.flows()),
-            signsWholeCommits);
+            signsWholeCommits,
+            movedTypes(file.get("moveDocuments"), types));
     return new FleetFile(layout, types, policies, views(file.get("views"), types));
   }
 
@@ -83,6 +85,11 @@ public record FleetFile(
       }
     }
     return types;
+  }
+
+  private static List<String> movedTypes(YamlValue value, List<CollectionDraft> types) {
+    List<String> names = types.stream().map(CollectionDraft::name).toList();
+    return value.list().stream().map(it -> it.oneOf("type", names)).toList();
   }
 
   private static List<View> views(YamlValue value, List<CollectionDraft> types) {

@@ -258,7 +258,13 @@ class RolloutTest {
     device.create("A", Map.of("own", new Value.Text("mine")));
     String former = device.type("A").collectionId();
 
-    Description description = hub.publish(file("type A { x: Int y: Int z: Int }")).next();
+    String yaml = file("type A { x: Int y: Int z: Int }");
+    Description unconfirmed = hub.publish(yaml).next();
+    assertThatThrownBy(() -> device.apply(unconfirmed))
+        .hasMessageContaining("its documents (1) would be moved")
+        .hasMessageContaining("moveDocuments: [A]");
+    assertThat(device.type("A").collectionId()).isEqualTo(former);
+    Description description = hub.publish(yaml + "\nmoveDocuments: [A]").next();
     Rollout.Result joined = device.apply(description);
 
     boolean isKept =
