@@ -225,6 +225,25 @@ class EmbeddedFleetTest {
   }
 
   @Test
+  void givenAMemberWhoseHubIsDead_whenItGetsATokenOfAHubThatItDoesNotKnow_thenItsBacklogArrives()
+      throws Exception {
+    try (Sync sync = device.sync().join(token("pump")).start()) {
+      sync.awaitSynced(PATIENCE);
+    }
+    Task waiting = device.collection(Task.class).save(new Task("a", "north", "open"));
+    DefraNode second = startHub("hub-b", invite("hub-b", "hub", Duration.ofHours(1)).token());
+    hubs.remove("hub-a").close();
+    var request =
+        new Invitation.Request("pump", "", Map.of("site", "north"), 1, Duration.ofHours(1));
+
+    try (Sync sync = device.sync().join(second.fleet().invite(request).token()).start()) {
+      sync.awaitSynced(PATIENCE);
+    }
+
+    assertThat(tasks(second).list()).containsExactly(waiting);
+  }
+
+  @Test
   void givenAnUnusableToken_whenJoining_thenTheErrorNamesTheCauseAndAnotherTokenWorks()
       throws Exception {
     Invitation brief = invite("late", "", Duration.ofSeconds(1));

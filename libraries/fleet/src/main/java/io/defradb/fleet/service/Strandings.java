@@ -1,5 +1,6 @@
 package io.defradb.fleet.service;
 
+import io.defradb.db.account.AccountEntry;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.Stranding;
 import io.defradb.fleet.description.Access;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Finds the undelivered writes that an operation at this hub would strand. It asks the connected
@@ -50,12 +52,35 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
                   + group.orElse("")
                   + ". No other hub has its documents, and the backlog of its devices has no destination."));
     }
-    return find(
-        Map.of(
-            revoked,
-            state.isHub(revoked.peer())
-                ? "After the revocation, other hubs get only what its devices still have."
-                : "After the revocation, it can deliver nothing."));
+    List<Stranding> backlog =
+        find(
+            Map.of(
+                revoked,
+                state.isHub(revoked.peer())
+                    ? "After the revocation, other hubs get only what its devices still have."
+                    : "After the revocation, it can deliver nothing."));
+    return Stream.concat(backlog.stream(), withheld(revoked).stream()).toList();
+  }
+
+  /** Returns the writes that a member withholds, and could still deliver while it is a member. */
+  private Optional<Stranding> withheld(Member revoked) {
+    long count =
+        report(revoked.peer()).map(MemberReport::account).stream()
+            .flatMap(account -> account.entries().stream())
+            .filter(entry -> entry.state() == AccountEntry.State.WITHHELD)
+            .mapToLong(AccountEntry::count)
+            .sum();
+    return count == 0
+        ? Optional.empty()
+        : Optional.of(
+            new Stranding(
+                revoked.name(),
+                true,
+                count,
+                revoked.name()
+                    + " withholds undelivered changes (documents: "
+                    + count
+                    + "), which its status names."));
   }
 
   /** Returns what it strands if a device gets another role or other labels. */

@@ -124,6 +124,24 @@ class StrandingTest {
   }
 
   @Test
+  void givenAConfirmedChangeOfLabels_thenTheBacklogIsWithheldAndArrivesWhenTheChangeIsUndone() {
+    SimulatedMember pump = joinWithBacklog();
+
+    hub.fleet().change(TO_SOUTH, Confirmation.GIVEN);
+    fleet.awaitState(hub, "pump", State.FAILING);
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(pump.replication().account().count(AccountEntry.State.WITHHELD))
+        .isGreaterThanOrEqualTo(400 - count(hub))
+        .isPositive();
+    assertStrands(() -> hub.fleet().revoke("pump", true), "pump withholds undelivered changes");
+    hub.fleet()
+        .change(new MemberChange("pump", "", NORTH, Set.of()), Confirmation.REQUIRED_IF_KNOWN);
+    fleet.await("the backlog has arrived", () -> count(hub) == 400);
+    fleet.awaitState(hub, "pump", State.OK);
+  }
+
+  @Test
   void givenSilentMembers_whenRevoked_thenAScriptIsWarnedAndAStrictCallerIsRejected() {
     for (SimulatedMember node : List.of(fleet.join("pump", "", NORTH), fleet.joinHub("hub-b"))) {
       fleet.awaitState(hub, node.name(), State.OK);
