@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,9 @@ public final class Registry {
   private final FleetStore store;
   private final Map<PeerId, RegisteredDevice> devices = new ConcurrentHashMap<>();
   private final Map<String, Member> signers = new ConcurrentHashMap<>();
+
+  /** The devices that have or had each name. */
+  private final Map<String, Set<PeerId>> names = new ConcurrentHashMap<>();
 
   private final Map<PeerId, MemberHistory> histories = new ConcurrentHashMap<>();
 
@@ -68,6 +72,15 @@ public final class Registry {
   /** Returns the device whose identity has a DID. */
   public Optional<Member> findSigner(String did) {
     return Optional.ofNullable(signers.get(did));
+  }
+
+  /** Returns the devices with a name, including revoked devices. */
+  public Stream<Member> named(String name) {
+    return names.getOrDefault(name, Set.of()).stream()
+        .sorted()
+        .flatMap(peer -> find(peer).stream())
+        .map(RegisteredDevice::member)
+        .filter(member -> member.name().equals(name));
   }
 
   public Collection<RegisteredDevice> all() {
@@ -168,6 +181,7 @@ public final class Registry {
   private synchronized void publish(RegisteredDevice device) {
     Member member = device.member();
     devices.put(member.peer(), device);
+    names.computeIfAbsent(member.name(), name -> ConcurrentHashMap.newKeySet(1)).add(member.peer());
     if (!member.did().isEmpty()) {
       signers.put(member.did(), member);
     }

@@ -197,6 +197,32 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   }
 
   @Override
+  public List<Predecessor> predecessors(PeerId peer) {
+    return pair(peer)
+        .filter(
+            pair ->
+                pair.isHub(pair.self)
+                    && !pair.isHub(pair.peer)
+                    && pair.state.listed(peer).isEmpty())
+        .stream()
+        .flatMap(pair -> directory.predecessors(pair.state, pair.peer))
+        .map(it -> new Predecessor(it.peer(), it.did()))
+        .toList();
+  }
+
+  @Override
+  public boolean evicts(PeerId peer, String collectionName) {
+    return pair(peer).stream()
+        .flatMap(pair -> pair.description.retention(pair.peer.role(), pair.peer.labels()).stream())
+        .anyMatch(
+            rule ->
+                rule.collection().equals(collectionName)
+                    && (rule.filter() != null
+                        || rule.settings().containsKey("evictAfter")
+                        || rule.settings().containsKey("maxSize")));
+  }
+
+  @Override
   public boolean onlySends(CollectionVersion collection) {
     FleetState state = records.state().orElse(null);
     Member self = state == null ? null : state.member().orElse(null);

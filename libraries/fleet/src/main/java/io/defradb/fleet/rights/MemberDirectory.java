@@ -129,4 +129,9 @@ public final class MemberDirectory {
           .or(() -> state.member().filter(self -> self.did().equals(did)));
     }
   }
+
+  /** On a hub, returns the revoked devices with the name of a member. */
+  Stream<Member> predecessors(FleetState state, Member member) {
+    return registry.named(member.name()).filter(each -> state.isRevoked(each.peer()));
+  }
 }

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -234,6 +235,68 @@ class FleetMatrixTest {
       assertThat(sentByHome.toString(StandardCharsets.ISO_8859_1))
           .doesNotContain("siren"); // a role of the description
     }
+  }
+
+  @ParameterizedTest
+  @EnumSource(PeerWay.class)
+  void
+      givenADeviceThatOnlyWrites_whenItReplacesAnother_thenItGetsOnlyThatOnesKeyedCommitsInItsFilter(
+          PeerWay way) {
+    var plant =
+        new SimulatedFleet(
+            1,
+            """
+            name: plants
+            hubs: [{name: hub-a}]
+            schema: |
+              type Note { id: String @key site: String text: String }
+              type Alarm { text: String }
+            flows:
+              - {collection: Note, direction: up, filter: 'site in (shared, "${label.site}")'}
+              - {collection: Alarm, direction: up}
+            """);
+    SimulatedMember hub = plant.hub;
+    SimulatedMember old = plant.join("pump", "", Map.of("site", "north"));
+    DocId inherited = note(old, "a", "shared", "inherited");
+    List<DocId> hidden =
+        List.of(
+            note(old, "b", "north", "secret of its old site"),
+            note(
+                plant.join("valve", "", Map.of("site", "south")),
+                "c",
+                "south",
+                "secret of a neighbour"),
+            old.replica()
+                .create("Alarm", "{\"text\":\"secret without a key\"}", EncryptionChoice.NONE),
+            inherited);
+    plant.run(Duration.ofSeconds(10));
+    hub.replica().update("Note", inherited, "{\"text\":\"secret of the hub\"}");
+    old.kill();
+    hub.fleet().revoke("pump", true);
+    SimulatedMember peer =
+        plant.start("new", SimulatedFleet.invite(hub, "pump", "", Map.of("site", "south")));
+    plant.await(
+        "it has what it inherits",
+        () -> peer.joined().isDone() && notes(peer).contains("inherited"));
+    peer.kill();
+    peer.ignoreOwnRights();
+    peer.start();
+    way.prepare(peer);
+    plant.run(Duration.ofSeconds(5));
+
+    hidden.forEach(docId -> way.deliver(hub, peer, docId));
+    plant.run(Duration.ofSeconds(way == PeerWay.HEAD_EXCHANGE ? 180 : 30));
+
+    assertThat(hub.replica().state().toString().split("secret")).hasSize(5);
+    assertThat(peer.replica().state().toString()).contains("inherited").doesNotContain("secret");
+  }
+
+  private static DocId note(SimulatedMember node, String id, String site, String text) {
+    return node.replica()
+        .create(
+            "Note",
+            "{\"id\":\"%s\",\"site\":\"%s\",\"text\":\"%s\"}".formatted(id, site, text),
+            EncryptionChoice.NONE);
   }
 
   @Test

@@ -22,6 +22,8 @@ final class FleetView extends PeerView {
   /** The commits of a document, or those of the collection itself if {@code docId} is null. */
   private record Chain(String collectionId, @Nullable DocId docId) {}
 
+  private @Nullable Inheritance inheritance;
+
   FleetView(Subject subject, PeerRules rules) {
     super(subject, rules);
   }
@@ -77,8 +79,8 @@ final class FleetView extends PeerView {
   }
 
   /**
-   * Also serves the commits that the peer may fetch back, and to a hub all received commits, which
-   * it may have lost. It serves no commit that is not applied.
+   * Also serves the commits that the peer may fetch back or inherits, and to a hub all received
+   * commits, which it may have lost. It serves no commit that is not applied.
    */
   @Override
   boolean isInScope(Cid block) {
@@ -90,7 +92,15 @@ final class FleetView extends PeerView {
     return hasDelivered(entry)
         || entry.seq() <= lastShared.computeIfAbsent(chain, this::lastSharedSeq)
         || mayFetchBack(entry)
+        || inheritance().includes(entry)
         || (isHub() && entry.origin() instanceof Origin.Remote);
+  }
+
+  private Inheritance inheritance() {
+    if (inheritance == null) {
+      inheritance = new Inheritance(this);
+    }
+    return inheritance;
   }
 
   private long lastSharedSeq(Chain chain) {

@@ -66,4 +66,17 @@ public interface Members {
       Transaction transaction, Scopes scopes, OrderTraces traces, Set<String> neighbours) {
     return neighbours;
   }
+
+  /** A revoked device whose name another device has taken. {@code did} is empty if it had none. */
+  record Predecessor(PeerId peer, String did) {}
+
+  /** On a hub, returns the devices that a device replaces. */
+  default List<Predecessor> predecessors(PeerId peer) {
+    return List.of();
+  }
+
+  /** Returns whether the description lets a member evict documents of a collection. */
+  default boolean evicts(PeerId peer, String collectionName) {
+    return false;
+  }
 }

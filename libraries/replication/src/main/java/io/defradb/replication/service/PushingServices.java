@@ -93,7 +93,14 @@ final class PushingServices implements AutoCloseable {
                 new SignatureCheck(),
                 workers),
             new CommitReturn(
-                database, transport.views, own, receiving.rights, replicators, did, workers),
+                database,
+                transport.views,
+                own,
+                receiving.rights,
+                replicators,
+                did,
+                List.of(),
+                workers),
             context.scheduler());
     host.listen(recovery);
     changes =

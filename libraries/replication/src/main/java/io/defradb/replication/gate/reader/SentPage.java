@@ -12,6 +12,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LogPosition;
 import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.gate.Inheritance;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -25,12 +26,14 @@ import java.util.Optional;
 /**
  * The commits that a node has received from one peer or that the peer has signed, in one part of
  * its log. It is encoded as the CBOR array {@code [position, more, [[collection ID, name, DocID,
- * CID]*]]}.
+ * CID]*], [DID*]?]}.
  *
  * @param position the end of the part; only the node that has the log can interpret it
  * @param commits without those that are parents of others in the page
+ * @param predecessors the DIDs of the devices that the peer replaces, whose commits are listed too
  */
-public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits) {
+public record SentPage(
+    Bytes position, boolean isMore, List<SentCommit> commits, List<String> predecessors) {
   private static final int ENTRIES_MAX = 10_000;
   private static final int COMMITS_MAX = 256;
 
@@ -39,6 +42,7 @@ public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits)
 
   public SentPage {
     commits = List.copyOf(commits);
+    predecessors = List.copyOf(predecessors);
   }
 
   /**
@@ -57,6 +61,7 @@ public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits)
     long end = Math.min(newest, last + ENTRIES_MAX);
     Instant signedFrom =
         positions.size() < 3 ? Instant.MAX : LogPosition.time(positions.get(2)).minus(CLOCK_SKEW);
+    var inheritance = new Inheritance(view);
     Map<Cid, LogEntry> sent = new LinkedHashMap<>();
     try (LogReader.Entries entries = log.after(last)) {
       for (LogEntry entry = entries.next();
@@ -65,6 +70,7 @@ public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits)
         last = entry.seq();
         if (entry.cid() != null
             && (view.hasDelivered(entry)
+                || inheritance.lists(entry)
                 || (entry.origin() instanceof Origin.Remote
                     && entry.time().isAfter(signedFrom)
                     && view.hasContributed(entry)))) {
@@ -81,7 +87,8 @@ public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits)
                     it ->
                         commits.add(
                             new SentCommit(it.collectionId(), it.name(), entry.docId(), cid))));
-    return new SentPage(LogPosition.after(last, log), last < newest, commits);
+    return new SentPage(
+        LogPosition.after(last, log), last < newest, commits, inheritance.signers());
   }
 
   /**
@@ -104,7 +111,11 @@ public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits)
 
   public Bytes encode() {
     var out =
-        new CborWriter(256).arrayHeader(3).bytes(position).bool(isMore).arrayHeader(commits.size());
+        new CborWriter(256)
+            .arrayHeader(predecessors.isEmpty() ? 3 : 4)
+            .bytes(position)
+            .bool(isMore)
+            .arrayHeader(commits.size());
     for (SentCommit commit : commits) {
       out.arrayHeader(4)
           .text(commit.collectionId())
@@ -112,13 +123,17 @@ public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits)
           .text(commit.document())
           .bytes(commit.cid().toBytes());
     }
+    if (!predecessors.isEmpty()) {
+      out.arrayHeader(predecessors.size());
+      predecessors.forEach(out::text);
+    }
     return Bytes.wrap(out.toBytes());
   }
 
   /** Decodes a page. Throws INVALID_CBOR, INVALID_CID or INVALID_DOC_ID. */
   public static SentPage decode(Bytes message) {
     var in = new CborReader(message.unsafeArray(), 0, message.length());
-    in.arrayHeader();
+    int length = in.arrayHeader();
     Bytes position = in.bytes();
     boolean isMore = in.bool();
     List<SentCommit> commits = new ArrayList<>();
@@ -134,6 +149,10 @@ public record SentPage(Bytes position, boolean isMore, List<SentCommit> commits)
               docId.isEmpty() ? null : DocIds.parse(docId),
               Cid.fromBytes(in.bytes().toArray())));
     }
-    return new SentPage(position, isMore, commits);
+    List<String> predecessors = new ArrayList<>();
+    for (int i = length > 3 ? in.arrayHeader() : 0; i > 0; i--) {
+      predecessors.add(in.text());
+    }
+    return new SentPage(position, isMore, commits, predecessors);
   }
 }

@@ -1,6 +1,8 @@
 package io.defradb.replication.job.replicator;
 
+import io.defradb.cache.LruMap;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
@@ -47,6 +49,9 @@ final class ReplicatorProblems {
   /** The names that {@link RecheckTask} is pushing, without those that were reported since. */
   private final Set<String> rechecked = new HashSet<>();
 
+  /** The lost writes since {@link #takeLostWrites} by DocID, listed or not. Guarded by this. */
+  private final Map<String, Problem> lostWrites = new LruMap<>(AccountStore.NAMED_MAX);
+
   ReplicatorProblems(ProblemStore store, LongSupplier nanoTime) {
     this.store = store;
     this.log = new ProblemLog(MESSAGE, nanoTime);
@@ -76,6 +81,17 @@ final class ReplicatorProblems {
                 entry.getValue().stream()
                     .anyMatch(problem -> problem.cause() == Cause.NOT_AUTHORIZED))
         .map(Map.Entry::getKey);
+  }
+
+  /** Returns the last lost writes that are not settled, and forgets them. */
+  synchronized List<Problem> takeLostWrites() {
+    List<Problem> taken = List.copyOf(lostWrites.values());
+    lostWrites.clear();
+    return store
+        .database()
+        .read(
+            transaction ->
+                taken.stream().filter(problem -> !isSettled(problem, transaction)).toList());
   }
 
   int countUnapplied() {
@@ -246,6 +262,10 @@ final class ReplicatorProblems {
 
   /** Stores the names, and lists the problems as far as the limits allow. Guarded by this. */
   private void store(Set<String> unapplied, Set<String> applied, Map<String, List<Problem>> found) {
+    found.values().stream()
+        .flatMap(List::stream)
+        .filter(problem -> problem.cause() == Cause.LOST_WRITE)
+        .forEach(problem -> lostWrites.put(problem.docId(), problem));
     Map<String, List<Problem>> next = new TreeMap<>(listed);
     try (Transaction transaction = store.database().begin(true)) {
       next.values()

@@ -356,6 +356,15 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
     }
   }
 
+  /**
+   * Returns the writes that have lost at a peer since the last call, against commits that this node
+   * lacks.
+   */
+  public List<Problem> takeLostWrites(PeerId peer) {
+    ReplicatorTask task = tasks.get(peer);
+    return task == null ? List.of() : task.problems().takeLostWrites();
+  }
+
   /** Returns the replicators in the form that users see, sorted by peer ID. */
   public List<Replicator> list() {
     return store.all().entrySet().stream().map(it -> describe(it.getKey(), it.getValue())).toList();

@@ -36,14 +36,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Asks the target of each replicator, after every start of the node, for the commits that it has
  * received from this node or that this node has signed, and fetches the missing ones. A node cannot
- * tell whether its store was replaced by an older copy while it was stopped. Thread-safe and
- * non-blocking.
+ * tell whether its store was replaced by an older copy while it was stopped. A hub of a fleet also
+ * lists the commits of the devices that this node replaces. Thread-safe and non-blocking.
  *
  * <p>To keep this cheap, the node stores a position in the log of each target, up to which it has
  * all these commits. An older copy of the store has an older position.
  *
  * <pre>
  * 'h' | peer ID text -> position, in the space of replicators
+ * 'h' | peer ID text | '/' | number of predecessors -> position of a replacing device
  * </pre>
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
@@ -98,6 +99,14 @@ public final class CommitRecovery implements ConnectionListener {
     // A suspended replicator keeps its target, which would otherwise list this run's commits.
     targets.keySet().removeIf(peer -> !replicators.exists(peer));
     peers.forEach(peer -> target(peer).task.request());
+    for (Target target : targets.values()) {
+      if (target.isReplacing()) {
+        InheritedLosses.record(
+            database,
+            commitReturn.views().rules().flows(),
+            replicators.takeLostWrites(target.peer));
+      }
+    }
   }
 
   /** Continues with a target without waiting for the end of a backoff. */
@@ -146,6 +155,10 @@ public final class CommitRecovery implements ConnectionListener {
      */
     private volatile boolean isSearched;
 
+    /** The DIDs of the devices that this node replaces, as the peer knows them. */
+    private volatile List<String> predecessors = List.of();
+
+    private volatile boolean hasPassed;
     private volatile long advancedSeq;
 
     /** The end of the peer's log when this run first reached it; {@code null} = not requested. */
@@ -160,6 +173,11 @@ public final class CommitRecovery implements ConnectionListener {
       this.peer = peer;
       this.search = signedHeads.new Search(peer, startSeq);
       this.task = scheduler.task("Looking for lost commits", peer, BACKOFF, this::run);
+    }
+
+    /** Returns whether this node replaces a device, and has tried to fetch its commits. */
+    boolean isReplacing() {
+      return hasPassed && !predecessors.isEmpty();
     }
 
     void resume() {
@@ -192,12 +210,27 @@ public final class CommitRecovery implements ConnectionListener {
       }
       return sentCommits
           .end(peer)
-          .thenAcceptAsync(this::store, workers)
+          .thenAcceptAsync(this::advance, workers)
           .thenRun(
               () -> {
                 advancedSeq = seq;
                 advancedNanos = now;
               });
+    }
+
+    /** Stores the position of the peer's end, unless the peer has learnt of another predecessor. */
+    private void advance(SentPage end) {
+      if (end.predecessors().size() == predecessors.size()) {
+        store(end.position());
+      } else {
+        firstEnd = null;
+        isRecovered = false;
+      }
+    }
+
+    private Bytes begin(SentPage end) {
+      predecessors = end.predecessors();
+      return end.position();
     }
 
     private CompletionStage<Outcome> recover() {
@@ -215,7 +248,9 @@ public final class CommitRecovery implements ConnectionListener {
       }
       // The peer's later entries from this node are of this run, and may be a large backlog.
       Bytes end = firstEnd;
-      return (end == null ? sentCommits.end(peer) : CompletableFuture.completedFuture(end))
+      return (end == null
+              ? sentCommits.end(peer).thenApply(this::begin)
+              : CompletableFuture.completedFuture(end))
           .thenComposeAsync(this::readPages, workers)
           .thenApply(this::passed)
           .exceptionallyComposeAsync(
@@ -244,6 +279,7 @@ public final class CommitRecovery implements ConnectionListener {
           .thenComposeAsync(
               page ->
                   commitReturn
+                      .replacing(predecessors)
                       .fetch(peer, page.commits())
                       .thenComposeAsync(
                           hasAll -> continueAfter(page, position, end, wasComplete && hasAll),
@@ -265,6 +301,7 @@ public final class CommitRecovery implements ConnectionListener {
 
     private Outcome passed(boolean isComplete) {
       isRecovered = isComplete;
+      hasPassed = true;
       return isComplete ? Outcome.DONE : Outcome.RETRY;
     }
 
@@ -293,7 +330,8 @@ public final class CommitRecovery implements ConnectionListener {
     }
 
     private byte[] key() {
-      return ("h" + peer).getBytes(StandardCharsets.US_ASCII);
+      return ("h" + peer + (predecessors.isEmpty() ? "" : "/" + predecessors.size()))
+          .getBytes(StandardCharsets.US_ASCII);
     }
   }
 }

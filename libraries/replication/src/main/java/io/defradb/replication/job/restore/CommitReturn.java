@@ -24,10 +24,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -36,6 +39,8 @@ import org.slf4j.Logger;
  * the ones that do not return. Thread-safe.
  *
  * @param self this node's DID; empty if it has none
+ * @param predecessors the DIDs of the devices that this node replaces, whose commits count as its
+ *     own
  */
 public record CommitReturn(
     Database database,
@@ -44,8 +49,18 @@ public record CommitReturn(
     RightsExchange rights,
     Replicators replicators,
     String self,
+    List<String> predecessors,
     Executor workers) {
   private static final Logger LOG = Loggers.get("net");
+
+  /** Returns the same service for a device that replaces others. */
+  CommitReturn replacing(List<String> dids) {
+    return new CommitReturn(database, views, fetcher, rights, replicators, self, dids, workers);
+  }
+
+  private Set<String> signers() {
+    return Stream.concat(Stream.of(self), predecessors.stream()).collect(Collectors.toSet());
+  }
 
   /** Fetches the lost commits, and returns whether no later attempt is needed. Reads the store. */
   CompletionStage<Boolean> fetch(PeerId peer, List<SentCommit> sent) {
@@ -124,7 +139,7 @@ public record CommitReturn(
       LogEntry entry, PeerId peer, SentCommit commit, Transaction transaction) {
     return entry.kind() != LogEntry.Kind.RETURN
         && entry.origin() instanceof Origin.Remote remote
-        && (remote.peerId().equals(peer.toString()) || self.equals(entry.signer()))
+        && (remote.peerId().equals(peer.toString()) || signers().contains(entry.signer()))
         && transaction.merger().isApplied(commit.cid());
   }
 
@@ -145,9 +160,23 @@ public record CommitReturn(
                     new DocumentHeads(
                         commit.document(), List.of(commit.cid().toString()), List.of()))
             .toList();
+    List<SentCommit> inherited =
+        predecessors.isEmpty() ? List.of() : lost.stream().filter(it -> !isStored(it)).toList();
     return fetcher
         .fetch(peer, collection, documents)
-        .thenApplyAsync(results -> fetched(peer, collection, lost, results), workers);
+        .thenApplyAsync(
+            results -> {
+              boolean hasAll = fetched(peer, collection, lost, results);
+              InheritedLosses.resolve(
+                  database,
+                  collection,
+                  inherited.stream()
+                      .filter(this::isStored)
+                      .flatMap(it -> Stream.ofNullable(it.docId()))
+                      .toList());
+              return hasAll;
+            },
+            workers);
   }
 
   private boolean fetched(
@@ -177,12 +206,17 @@ public record CommitReturn(
       }
       applied++;
       if (docId != null) {
-        new LostWrites(database, self)
+        new LostWrites(database, signers())
             .repeat(collection, docId, commit.cid())
             .ifPresent(problem -> replicators.warn(peer, problem));
       }
     }
-    if (applied > 0) {
+    if (applied > 0 && !predecessors.isEmpty()) {
+      LOG.atInfo()
+          .addKeyValue("Collection", collection.name())
+          .addKeyValue("Count", applied)
+          .log("Fetched documents that this device, or one that it replaces, had sent");
+    } else if (applied > 0) {
       LOG.atWarn()
           .addKeyValue("Peer", peer)
           .addKeyValue("Collection", collection.name())

@@ -25,15 +25,17 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Repeats the writes that a restored node has made before its lost commits returned, and that have
- * lost against them. Such a write is the later one, although its commit is lower.
+ * Repeats the writes that a restored node or a replacing device has made before the earlier commits
+ * arrived, and that have lost against them. Such a write is the later one, although its commit is
+ * lower.
  *
- * @param self this node's DID; empty if it has none
+ * @param signers the DIDs of this node, and of the devices that it replaces
  */
-record LostWrites(Database database, String self) {
+record LostWrites(Database database, Set<String> signers) {
   /**
    * Writes the lost values of a document again, in one new commit.
    *
@@ -55,7 +57,7 @@ record LostWrites(Database database, String self) {
               docId.text(),
               "",
               "",
-              "a write did not win against a commit that this node had lost by a restore, and cannot be repeated: "
+              "a write did not win against a commit that this node had lost by a restore or a replacement, and cannot be repeated: "
                   + failure.text()));
     }
   }
@@ -126,12 +128,14 @@ record LostWrites(Database database, String self) {
   }
 
   /**
-   * Returns whether a commit is this node's own. An unsigned one must have come with {@code tip}.
+   * Returns whether a commit is this node's own. One that is unsigned, or signed by the same user
+   * as {@code tip}, must have come with it.
    */
   private boolean hasReturned(LogEntry entry, LogEntry tip) {
     return entry.origin() instanceof Origin.Remote
-        && (entry.signer() == null
-            ? entry.origin().equals(tip.origin()) && entry.seq() <= tip.seq()
-            : entry.signer().equals(self));
+        && ((entry.signer() != null && signers.contains(entry.signer()))
+            || ((entry.signer() == null || entry.signer().equals(tip.signer()))
+                && entry.origin().equals(tip.origin())
+                && entry.seq() <= tip.seq()));
   }
 }

@@ -39,9 +39,9 @@ public record SentCommits(RpcClient client)
     return call(peer, new CborWriter(64).arrayHeader(3).bytes(position).bytes(end).bytes(newest));
   }
 
-  /** Requests the position of the end of the peer's log. Fails with the errors of a call. */
-  public CompletionStage<Bytes> end(PeerId peer) {
-    return call(peer, new CborWriter(1).arrayHeader(0)).thenApply(SentPage::position);
+  /** Requests the empty page at the end of the peer's log. Fails with the errors of a call. */
+  public CompletionStage<SentPage> end(PeerId peer) {
+    return call(peer, new CborWriter(1).arrayHeader(0));
   }
 
   private CompletionStage<SentPage> call(PeerId peer, CborWriter request) {

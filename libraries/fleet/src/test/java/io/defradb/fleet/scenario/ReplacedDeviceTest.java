@@ -1,0 +1,190 @@
+package io.defradb.fleet.scenario;
+
+import static io.defradb.fleet.testing.SimulatedFleet.apply;
+import static io.defradb.fleet.testing.SimulatedFleet.invite;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
+import io.defradb.document.DocId;
+import io.defradb.fleet.Confirmation;
+import io.defradb.fleet.MemberStatus.State;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.testing.RetentionNodes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that the writes of a device win against those of the device that it replaces. */
+class ReplacedDeviceTest {
+  private static final String PUMP =
+      "type Pump { name: String @key state: String starts: Int @crdt(type: pncounter) }";
+  private static final String YAML =
+      """
+      name: plants
+      hubs: [{name: hub-a}, {name: hub-b}]
+      schema: "%s"
+      flows: [{collection: Pump, direction: up}]
+      """
+          .formatted(PUMP);
+
+  private final SimulatedFleet fleet = new SimulatedFleet(1, YAML, true);
+  private final SimulatedMember hub = fleet.hub;
+
+  private static DocId create(SimulatedMember node, String name, String state) {
+    return node.replica()
+        .create(
+            "Pump",
+            "{\"name\":\"%s\",\"state\":\"%s\",\"starts\":1}".formatted(name, state),
+            EncryptionChoice.NONE);
+  }
+
+  private static void update(SimulatedMember node, DocId docId, String state) {
+    node.replica().update("Pump", docId, "{\"state\":\"%s\",\"starts\":1}".formatted(state));
+  }
+
+  private static List<String> pumps(SimulatedMember node) {
+    return node.replica().state().getOrDefault("Pump", Set.of()).stream()
+        .map(it -> it.get("state").asText() + " " + it.get("starts"))
+        .sorted()
+        .toList();
+  }
+
+  private void awaitPumps(SimulatedMember node, String... expected) {
+    fleet.runUntil(() -> pumps(node).equals(List.of(expected)));
+    assertThat(pumps(node)).containsExactly(expected);
+  }
+
+  /** Writes a document that has a history of 20 starts. */
+  private DocId run(SimulatedMember device) {
+    DocId docId = create(device, "p", "starting");
+    IntStream.range(1, 20).forEach(i -> update(device, docId, "running"));
+    awaitPumps(hub, "running 20");
+    return docId;
+  }
+
+  @Test
+  void givenAFlowUp_whenADeviceIsReplacedTwice_thenEachGetsTheHeadsAndItsWritesWin() {
+    SimulatedMember device = fleet.join("pump", "", Map.of());
+    DocId docId = run(device);
+
+    for (int starts = 20; starts < 22; starts++) {
+      device = fleet.replace(hub, device);
+      awaitPumps(device, (starts == 20 ? "running " : "alarm ") + starts);
+      update(device, docId, "alarm");
+      awaitPumps(hub, "alarm " + (starts + 1));
+    }
+
+    fleet.awaitState(hub, "pump", State.OK);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"up", "both"})
+  void givenWritesBeforeTheJoin_whenTheHeadsArrive_thenTheyWinAndEachStartCountsOnce(
+      String direction) {
+    apply(hub, YAML.replace("up}", direction + "}"));
+    SimulatedMember old = fleet.join("old", "", Map.of());
+    run(old);
+    old.kill();
+    hub.fleet().revoke("old", false, Confirmation.GIVEN);
+    SimulatedMember device = fleet.node("new");
+    device.start();
+    device.replica().addSchema(PUMP);
+    update(device, create(device, "p", "starting"), "alarm");
+
+    device.kill();
+    device.useFleet(invite(hub, "old", "", Map.of()));
+    device.start();
+
+    awaitPumps(hub, "alarm 21");
+    awaitPumps(device, "alarm 21");
+    fleet.run(Duration.ofMinutes(2));
+    fleet.awaitState(hub, "old", State.OK);
+    assertThat(device.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenAHubThatHasTheHistoryFromAnotherHub_whenTheDeviceIsReplaced_thenItGetsTheHeads() {
+    SimulatedMember second = fleet.joinHub("hub-b");
+    fleet.network.part("pump", "hub-b");
+    SimulatedMember old = fleet.join("pump", "", Map.of());
+    run(old);
+    awaitPumps(second, "running 20");
+    hub.kill();
+
+    awaitPumps(fleet.replace(second, old), "running 20");
+  }
+
+  @Test
+  void givenDevicesThatCutAndEvict_whenOneIsReplaced_thenItGetsOnlyTheDocumentsWithAHistory() {
+    apply(
+        hub,
+        YAML + "retention: [{collection: Pump, keepHistory: 3, evictAfter: 1h, confirmations: 1}]");
+    SimulatedMember old = fleet.join("pump", "", Map.of());
+    DocId docId = run(old);
+    create(old, "q", "written once");
+    fleet.run(Duration.ofMinutes(61));
+    awaitPumps(old);
+
+    SimulatedMember device = fleet.replace(hub, old);
+    awaitPumps(device, "running 20");
+    update(device, docId, "alarm");
+
+    awaitPumps(hub, "alarm 21", "written once 1");
+    assertThat(pumps(device)).containsExactly("alarm 21");
+  }
+
+  @Test
+  void givenAHistoryThatTheDeviceMayNotRead_whenItsWriteLoses_thenItsAccountHasTheDocument() {
+    apply(hub, YAML.replace("up}", "both}"));
+    SimulatedMember old = fleet.join("pump", "", Map.of());
+    DocId docId = create(hub, "p", "set by the hub");
+    awaitPumps(old, "set by the hub 1");
+    update(old, docId, "running");
+    awaitPumps(hub, "running 2");
+    apply(hub, YAML);
+
+    assertLossIsRecorded(fleet.replace(hub, old), docId);
+  }
+
+  @Test
+  void givenAHubThatHasCutTheHistory_whenAWriteOfTheNewDeviceLoses_thenItsAccountHasTheDocument() {
+    apply(
+        hub,
+        YAML
+            + "retention: [{collection: Pump, role: hub, keepHistory: 3, connector: lake, acceptLimits: true}]");
+    SimulatedMember old = fleet.join("pump", "", Map.of());
+    DocId docId = run(old);
+    RetentionNodes.deliver(hub, "Pump");
+    fleet.run(Duration.ofMinutes(2));
+
+    assertLossIsRecorded(fleet.replace(hub, old), docId);
+  }
+
+  private void assertLossIsRecorded(SimulatedMember device, DocId docId) {
+    fleet.await("it has joined", () -> device.joined().isDone());
+    fleet.run(Duration.ofSeconds(30));
+    if (pumps(device).isEmpty()) {
+      create(device, "p", "alarm");
+    } else { // it has the first commits, which a cut leaves
+      update(device, docId, "alarm");
+    }
+
+    fleet.run(Duration.ofMinutes(3));
+
+    assertThat(device.replication().account().entries())
+        .as("%s", device.replication().status())
+        .singleElement()
+        .returns(Reason.REPLACED_DEVICE.label(), AccountEntry::reason)
+        .returns(List.of(docId.text()), AccountEntry::samples);
+    assertThat(pumps(hub)).singleElement().asString().startsWith("running");
+    fleet.awaitState(hub, "pump", State.FAILING);
+  }
+}

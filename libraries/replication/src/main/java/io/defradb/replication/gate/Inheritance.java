@@ -1,0 +1,112 @@
+package io.defradb.replication.gate;
+
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
+import io.defradb.document.DocId;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides which commits a hub gives to a device that replaces another one, even if the device may
+ * only write their collection. Its writes would otherwise lose against the longer histories. These
+ * are the commits that its predecessors have made, in documents with a key that the device may
+ * write. Protected collections are excluded, because a name must not confer an owner's rights. Not
+ * thread-safe.
+ */
+public final class Inheritance {
+  private final PeerView view;
+  private final List<Members.Predecessor> predecessors;
+
+  public Inheritance(PeerView view) {
+    this.view = view;
+    this.predecessors = view.rules.members().predecessors(view.peer);
+  }
+
+  /** Returns the DID of each predecessor; an empty one if it had none. */
+  public List<String> signers() {
+    return predecessors.stream().map(Members.Predecessor::did).toList();
+  }
+
+  /**
+   * Returns whether a commit is listed to the device. If the device evicts the collection, it does
+   * not get documents that were only created, of which a predecessor can have sent millions.
+   */
+  public boolean lists(LogEntry entry) {
+    return isOfPredecessor(entry)
+        && writable(entry)
+            .filter(
+                it -> !view.rules.members().evicts(view.peer, it.name()) || !isCreation(it, entry))
+            .isPresent();
+  }
+
+  /** Returns whether the device may fetch a commit. */
+  boolean includes(LogEntry entry) {
+    return isOfPredecessor(entry) && writable(entry).isPresent();
+  }
+
+  /** Excludes what a predecessor has only passed on from another member. */
+  private boolean isOfPredecessor(LogEntry entry) {
+    String signer = entry.signer();
+    for (Members.Predecessor each : predecessors) {
+      if (each.did().equals(signer)
+          || (entry.origin() instanceof Origin.Remote remote
+              && remote.peerId().equals(each.peer().toString())
+              && (signer == null || view.rules.members().signingMember(signer).isEmpty()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private Optional<CollectionVersion> writable(LogEntry entry) {
+    DocId docId = entry.docId();
+    return view.transaction
+        .catalog()
+        .activeById(LoggedCollection.id(view.transaction, entry))
+        .filter(it -> it.identity().hasKey() && it.policy() == null && view.receives(it))
+        .filter(
+            it ->
+                docId != null
+                    && view.rules
+                        .admission()
+                        .writtenFilter(view.peer, it, "")
+                        .filter(
+                            filter ->
+                                view.views
+                                        .scopes()
+                                        .matching(view.transaction, it, filter)
+                                        .lastSharedSeq(docId)
+                                    >= entry.seq())
+                        .isPresent());
+  }
+
+  /**
+   * Returns whether a commit has only the key or the initial counters of a document. Such commits
+   * are equal on every node that creates it, so they have no signer.
+   */
+  private static boolean isShared(CollectionVersion collection, LogEntry entry) {
+    return entry.signer() == null
+        && (entry.height() == 1
+            || (entry.height() == 2
+                && entry.fields().stream()
+                    .allMatch(
+                        name ->
+                            collection
+                                .field(name)
+                                .filter(it -> it.crdt().isCounter())
+                                .isPresent())));
+  }
+
+  private boolean isCreation(CollectionVersion collection, LogEntry entry) {
+    return entry.heads().stream()
+        .allMatch(
+            parent ->
+                view.transaction
+                    .commits()
+                    .entry(parent)
+                    .filter(it -> isShared(collection, it))
+                    .isPresent());
+  }
+}

@@ -1,0 +1,55 @@
+package io.defradb.replication.job.restore;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
+import io.defradb.document.DocId;
+import io.defradb.replication.FlowSettings;
+import io.defradb.replication.Problem;
+import io.defradb.schema.CollectionVersion;
+import java.util.List;
+
+/**
+ * Records in the account the writes of a replacing device that lose although it has fetched what it
+ * could of its predecessors. In a collection that flows down, the winning commit arrives, and the
+ * next write wins. So only collections that the device may not read are concerned.
+ */
+final class InheritedLosses {
+  private InheritedLosses() {}
+
+  /** Adds the documents for which a hub reports a lost write. */
+  static void record(Database database, FlowSettings flows, List<Problem> lost) {
+    if (!lost.isEmpty()) {
+      ConflictRetry.OWN.commit(
+          database, transaction -> lost.forEach(it -> record(transaction, flows, it)));
+    }
+  }
+
+  private static void record(Transaction transaction, FlowSettings flows, Problem problem) {
+    var account = new AccountStore(transaction);
+    var docId = new DocId(problem.docId());
+    List<DocId> named = account.named(Reason.REPLACED_DEVICE, problem.collection());
+    if (!named.contains(docId)
+        && named.size() < AccountStore.NAMED_MAX
+        && transaction
+            .catalog()
+            .activeByName(problem.collection())
+            .filter(it -> it.identity().hasKey() && flows.onlySends(it))
+            .isPresent()) {
+      account.add(Reason.REPLACED_DEVICE, problem.collection(), List.of(docId));
+    }
+  }
+
+  /** Removes documents whose earlier commits have arrived after all. */
+  static void resolve(Database database, CollectionVersion collection, List<DocId> docIds) {
+    if (!docIds.isEmpty()) {
+      ConflictRetry.OWN.commit(
+          database,
+          transaction ->
+              new AccountStore(transaction)
+                  .resolve(Reason.REPLACED_DEVICE, collection.name(), docIds));
+    }
+  }
+}
