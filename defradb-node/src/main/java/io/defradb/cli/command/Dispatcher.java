@@ -35,7 +35,7 @@ public final class Dispatcher {
     } catch (BrokenPipeException e) {
       return BrokenPipeException.EXIT_CODE;
     } catch (ExitStatusException e) {
-      return e.code();
+      return e.exitCode();
     } catch (DefraException e) {
       console.err().println("Error: " + e.getMessage());
     } catch (InvalidPathException e) {

@@ -1,17 +1,20 @@
 package io.defradb.cli.command;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+
 /** Ends a command that has printed its result with an exit code other than 0. */
-public final class ExitStatusException extends RuntimeException {
+public final class ExitStatusException extends DefraException {
   private static final long serialVersionUID = 1L;
 
-  private final int code;
+  private final int exitCode;
 
   public ExitStatusException(int code) {
-    super("exit code " + code, null, false, false);
-    this.code = code;
+    super(ErrorCode.INVALID_ARGUMENT, "the command has ended with an exit code", "Code", code);
+    this.exitCode = code;
   }
 
-  int code() {
-    return code;
+  int exitCode() {
+    return exitCode;
   }
 }

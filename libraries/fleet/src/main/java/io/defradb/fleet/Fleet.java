@@ -83,7 +83,9 @@ public interface Fleet {
    * Starts to compare what the members hold: all members on a hub, and only this node on a device.
    * Throws {@code INVALID_ARGUMENT} if the request names what the fleet lacks.
    */
-  CompletableFuture<FleetCheck> check(FleetCheck.Request request);
+  default CompletableFuture<FleetCheck> check(FleetCheck.Request request) {
+    throw new UnsupportedOperationException();
+  }
 
   /** Returns the fleet's private key as one line of text. Throws if the key is offline. */
   String exportKey();

@@ -31,6 +31,7 @@ import io.defradb.replication.testing.PeerCalls;
 import io.defradb.replication.testing.PeerProbe;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.RetentionNodes;
+import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -411,6 +412,27 @@ class FleetCheckTest {
     fleet.await("the history is cut", () -> RetentionNodes.events(north).size() < 100);
     increment(hub, meter, 1);
 
+    assertEqual(check());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"up", "both"})
+  void givenACutHistoryAndARestoredHub_whenTheyHaveConverged_thenNothingDiffers(String flow) {
+    start(flow, "retention: [{collection: Note, keepHistory: 3, confirmations: 1}]");
+    SimulatedMember north = join("north", "north");
+    DocId meter = write(north, "north", 1).get(0);
+    increment(north, meter, 20);
+    fleet.run(Duration.ofSeconds(2));
+    SimulatedDisk.Copy backup = hub.disk().copy();
+    increment(north, meter, 200);
+    fleet.await("the history is cut", () -> RetentionNodes.events(north).size() < 100);
+
+    hub.kill();
+    hub.disk().restore(backup);
+    hub.start();
+    fleet.run(Duration.ofMinutes(3));
+
+    assertThat(hub.replica().state().get(NOTE)).isEqualTo(north.replica().state().get(NOTE));
     assertEqual(check());
   }
 
