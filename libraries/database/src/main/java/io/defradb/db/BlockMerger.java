@@ -4,7 +4,6 @@ import io.defradb.dag.Block;
 import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.marker.ForgottenCommits;
-import io.defradb.db.summary.DocumentSummary;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;

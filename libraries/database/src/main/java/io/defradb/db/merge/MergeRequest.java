@@ -1,7 +1,7 @@
 package io.defradb.db.merge;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.summary.DocumentSummary;
+import io.defradb.db.DocumentSummary;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;

@@ -3,6 +3,7 @@ package io.defradb.db.summary;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.CommitReader;
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.marker.HistoryCut;
 import io.defradb.error.DefraException;

@@ -5,6 +5,7 @@ import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.CommitReader;
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.Transaction;
 import io.defradb.db.apply.DeltaCipher;
 import io.defradb.db.apply.HeadSet;

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Asks for a {@link DocumentSummary}.
+ * Asks for a {@link io.defradb.db.DocumentSummary}.
  *
  * @param isCut whether the caller has cut the history. Two whole histories need no summary
  * @param height the caller can merge the commits above this height one by one, so the state need

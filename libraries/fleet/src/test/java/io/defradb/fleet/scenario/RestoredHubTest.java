@@ -7,13 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
 import io.defradb.acp.StaffPolicy;
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.summary.CounterSum;
-import io.defradb.db.summary.DocumentSummary;
 import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.db.BlockMerger;
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
@@ -14,7 +15,6 @@ import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.db.summary.CounterSum;
-import io.defradb.db.summary.DocumentSummary;
 import io.defradb.db.summary.SummaryReader;
 import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;

@@ -2,11 +2,11 @@ package io.defradb.replication.testing;
 
 import io.defradb.crdt.Delta;
 import io.defradb.dag.BlockCodec;
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PolicyMerges;
 import io.defradb.db.merge.Replica;
-import io.defradb.db.summary.DocumentSummary;
 import io.defradb.db.summary.SummaryReader;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;

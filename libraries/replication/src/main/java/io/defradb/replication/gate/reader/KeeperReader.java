@@ -1,5 +1,6 @@
 package io.defradb.replication.gate.reader;
 
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.Transaction;
 import io.defradb.db.keeper.Ancestry;
 import io.defradb.db.keeper.Claim;
@@ -14,7 +15,6 @@ import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.merge.FirstCommit;
 import io.defradb.db.policy.RetentionRecords;
-import io.defradb.db.summary.DocumentSummary;
 import io.defradb.db.summary.SummaryReader;
 import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;

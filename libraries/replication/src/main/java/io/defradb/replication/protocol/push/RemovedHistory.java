@@ -1,6 +1,6 @@
 package io.defradb.replication.protocol.push;
 
-import io.defradb.db.summary.DocumentSummary;
+import io.defradb.db.DocumentSummary;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;

@@ -1,8 +1,8 @@
 package io.defradb.replication.protocol.push;
 
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.merge.MergeRequest;
-import io.defradb.db.summary.DocumentSummary;
 import io.defradb.db.summary.SummaryBlocks;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
