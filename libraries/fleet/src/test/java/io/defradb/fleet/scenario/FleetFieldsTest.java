@@ -58,6 +58,37 @@ class FleetFieldsTest {
   }
 
   @Test
+  void givenADeviceWithoutAFlowUp_whenTheOwnerRevokesThere_thenThatIsWithheldUntilAFlowIsAdded() {
+    SimulatedFleet.apply(fleet.hub, YAML + "flows: [{collection: Employee, direction: down}]\n");
+    grant(fleet.hub, ann, "hr", kiosk);
+    awaitShown("review", "diligent", kiosk);
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(office.replication().account().entries()).isEmpty();
+
+    SimulatedStaff.revoke(office, ann, "hr", kiosk);
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(mayReadReviewAtHub(kiosk)).isTrue();
+    assertThat(office.replication().account().entries())
+        .singleElement()
+        .matches(it -> it.reason().equals("no_flow") && it.samples().equals(List.of(ann.text())));
+
+    SimulatedFleet.apply(fleet.hub, YAML);
+    fleet.await("nothing is withheld", () -> office.replication().account().isEmpty());
+    fleet.await("the revocation has arrived", () -> !mayReadReviewAtHub(kiosk));
+  }
+
+  private boolean mayReadReviewAtHub(SimulatedMember reader) {
+    return fleet
+        .hub
+        .replica()
+        .database()
+        .read(
+            it ->
+                it.fields(new Principal(reader.did()))
+                    .mayRead(it.catalog().requireByName("Employee"), ann, "review"));
+  }
+
+  @Test
   void givenADevice_whenItIsGrantedThePermission_thenItReadsAndWritesAndNotBefore() {
     assertThat(requestKeys()).doesNotContain(secrets());
     assertThatThrownBy(() -> kiosk.replica().update(OWNER, "Employee", ann, "{\"review\":\"x\"}"))

@@ -8,6 +8,7 @@ import io.defradb.db.account.DeliveryMarks;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.scope.Scope;
@@ -81,6 +82,24 @@ final class WithheldRule {
   /** Returns a string that differs if the rule can decide otherwise on an unchanged document. */
   String signature() {
     return collection.versionId() + " " + filter + " " + earlier;
+  }
+
+  /**
+   * Returns why the change of a log entry is withheld; empty if it is not. A grant or a revocation
+   * needs only a flow, because the rights of a document are also sent after it has left a filter.
+   */
+  Optional<Reason> reason(LogEntry entry, DocId docId) {
+    if (entry.kind() == LogEntry.Kind.ACCESS) {
+      return filter == null
+              && !(entry.origin() instanceof Origin.Remote)
+              && !transaction.access().isExternal()
+          ? reason(docId, entry.seq())
+          : Optional.empty();
+    }
+    return OwnCommits.isOwn(entry)
+        ? reason(docId, entry.seq())
+            .filter(any -> new OwnCommits(transaction.commits()).isFirstEntry(entry))
+        : Optional.empty();
   }
 
   /** Returns why the commit at a log position is withheld; empty if it is not. */

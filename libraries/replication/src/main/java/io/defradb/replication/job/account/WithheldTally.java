@@ -56,8 +56,8 @@ final class WithheldTally {
 
   /** Examines the next entry of the collection. Returns false if it cannot be judged yet. */
   boolean examine(LogEntry entry, DocId docId, WithheldRule rule) {
-    Reason reason = OwnCommits.isOwn(entry) ? rule.reason(docId, entry.seq()).orElse(null) : null;
-    if (reason == null || !new OwnCommits(rule.transaction.commits()).isFirstEntry(entry)) {
+    Reason reason = rule.reason(entry, docId).orElse(null);
+    if (reason == null) {
       isStale |= entry.op() != LogEntry.Op.CREATE && hasUnnamed();
       return true;
     }
