@@ -250,6 +250,19 @@ class FleetCheckTest {
   }
 
   @Test
+  void givenANewDeviceThatRestartsDuringItsFirstPull_thenTheRestIsNotMissing() {
+    start("down, rate: 1KB/s", "");
+    write(hub, "north", 600);
+    SimulatedMember north = join("north", "north");
+    fleet.run(Duration.ofSeconds(10));
+    north.kill();
+    north.start();
+    fleet.run(Duration.ofSeconds(10));
+
+    assertThat(report(check(north, Request.ALL), "north").counts()).containsOnlyKeys(Kind.PENDING);
+  }
+
+  @Test
   void givenWritesOnAllMembers_whenChecksRunMeanwhile_thenNothingDiffers() {
     start("both" + BY_SITE, "");
     fleet.network.delay(Duration.ofMillis(5), Duration.ofMillis(80));

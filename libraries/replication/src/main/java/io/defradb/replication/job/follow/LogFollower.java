@@ -44,6 +44,9 @@ public final class LogFollower {
   /** False while a new list of the peer's documents is read that began on this connection. */
   private boolean hasListed = true;
 
+  /** False while a list of existing documents may be unfinished, also of an earlier connection. */
+  private boolean hasExisting;
+
   /** Whether the types are to be updated, and failed documents fetched, when the timer is due. */
   private boolean isRetryNeeded = true;
 
@@ -245,7 +248,8 @@ public final class LogFollower {
       position = page.position();
       isCaughtUp = !page.isMore();
       hasListed = isCaughtUp || hasListed && page.start() == PullPage.Start.RESUMED;
-      followed.update(client.connection(), hasListed ? position : Bytes.EMPTY, isCaughtUp);
+      hasExisting = isCaughtUp || hasExisting && page.start() == PullPage.Start.RESUMED;
+      followed.update(client.connection(), hasExisting ? position : Bytes.EMPTY, isCaughtUp);
       if (!incoming.hasFailures()) { // otherwise the next follower has them listed again
         records.setPosition(client.connection().remotePeer(), position);
       }
