@@ -236,6 +236,23 @@ class FleetRetentionTest {
   }
 
   @Test
+  void givenAValueThatTheHubHasWrittenAlike_thenTheDocumentStillReturnsToADeviceThatOnlySends() {
+    SimulatedFleet fleet = fleet("- {collection: Reading, evictAfter: 30s, confirmations: 1}");
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    DocId docId = create(device, "a");
+    fleet.await("the hub has it", () -> !names(fleet.hub).isEmpty());
+    List.of(fleet.hub, device)
+        .forEach(it -> it.replica().update(READING, docId, "{\"name\":\"b\"}"));
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+
+    CompletableFuture<Long> count = device.replication().syncMatching(READING, "{}");
+    fleet.await("the sync has ended", count::isDone);
+
+    assertThat(count).isCompletedWithValue(1L);
+    assertThat(names(device)).containsExactly("b");
+  }
+
+  @Test
   void givenAUsedDocumentThatIsEvicted_whenItIsRequestedAgain_thenItReturns() {
     String yaml =
         YAML.replace(", {name: hub-b}", "")

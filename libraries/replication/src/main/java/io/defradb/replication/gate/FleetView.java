@@ -1,5 +1,6 @@
 package io.defradb.replication.gate;
 
+import io.defradb.db.CommitReader;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
@@ -10,12 +11,18 @@ import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The view of a peer in a fleet, whose scope is what its flows send to it. */
 final class FleetView extends PeerView {
+  /** Maximum number of commits of a document that are searched for one of the peer. */
+  private static final int SEARCHED_MAX = 10_000;
+
   private final Map<String, Scope> scopes = new HashMap<>();
   private final Map<Chain, Long> lastShared = new HashMap<>();
 
@@ -92,6 +99,7 @@ final class FleetView extends PeerView {
     return hasDelivered(entry)
         || entry.seq() <= lastShared.computeIfAbsent(chain, this::lastSharedSeq)
         || mayFetchBack(entry)
+        || isWrittenAlike(block, entry)
         || inheritance().includes(entry)
         || (isHub() && entry.origin() instanceof Origin.Remote);
   }
@@ -101,6 +109,32 @@ final class FleetView extends PeerView {
       inheritance = new Inheritance(this);
     }
     return inheritance;
+  }
+
+  /**
+   * Returns whether a later commit of the peer links to a field block. Concurrent commits that
+   * write the same value share its block, which is stored with the first of them.
+   */
+  private boolean isWrittenAlike(Cid block, LogEntry holder) {
+    CommitReader commits = transaction.commits();
+    DocId docId = holder.docId();
+    if (docId == null || block.equals(holder.cid())) {
+      return false;
+    }
+    var open = new TreeMap<Long, LogEntry>();
+    Consumer<Cid> reach = cid -> commits.entry(cid).ifPresent(it -> open.put(it.seq(), it));
+    commits.compositeHeads(docId).orElse(List.of()).forEach(reach);
+    for (int i = 0; i < SEARCHED_MAX && !open.isEmpty() && open.lastKey() > holder.seq(); i++) {
+      LogEntry entry = open.pollLastEntry().getValue();
+      if (hasContributed(entry)
+          && commits.block(Objects.requireNonNull(entry.cid())).stream()
+              .flatMap(commit -> commit.links().stream())
+              .anyMatch(link -> link.cid().equals(block))) {
+        return true;
+      }
+      entry.heads().forEach(reach);
+    }
+    return false;
   }
 
   private long lastSharedSeq(Chain chain) {
