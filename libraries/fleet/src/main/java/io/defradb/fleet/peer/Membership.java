@@ -58,7 +58,7 @@ public record Membership(
   }
 
   /** Returns the connection of a member to this hub. */
-  Optional<Presence> presence(PeerId peer) {
+  public Optional<Presence> presence(PeerId peer) {
     return sessions
         .newest(peer)
         .map(session -> session.presenceAt(name(), clones.problem(peer).isPresent()));

@@ -57,6 +57,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   private final LinkServices links;
   private final MemberAcknowledgements acknowledgements;
   private final StatusView view;
+  private final ReportRefresh refresh;
   private final HubVisits visits;
   private final AtomicBoolean isActive = new AtomicBoolean();
   private final Task updates;
@@ -100,6 +101,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
             new MembershipNotices(displacements, rejoining, enrolment));
     view = new StatusView(membership, hello, rootKey, reporter, links);
     acknowledgements = new MemberAcknowledgements(membership, exchange, links);
+    refresh = new ReportRefresh(membership, exchange);
     visits = new HubVisits(links.host(), flows, links.scheduler());
     updates =
         links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
@@ -220,7 +222,9 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         .state()
         .filter(state -> state.member().isPresent())
         .ifPresent(visits::poll);
-    membership.records().state().ifPresent(acknowledgements::deliver);
+    Optional<FleetState> asHub = membership.records().state().filter(FleetState::isHub);
+    asHub.ifPresent(acknowledgements::deliver);
+    asHub.ifPresent(refresh::poll);
     if (!updates.isIdle()) { // a change of the schema can take minutes
       publish();
     }

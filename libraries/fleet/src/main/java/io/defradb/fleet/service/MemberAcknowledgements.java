@@ -1,5 +1,6 @@
 package io.defradb.fleet.service;
 
+import io.defradb.db.account.AccountEntry;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.FleetStatus;
@@ -13,12 +14,14 @@ import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Acknowledgements;
+import io.defradb.replication.Warning;
 import io.defradb.replication.service.LinkServices;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -54,22 +57,28 @@ final class MemberAcknowledgements {
                         "the fleet has no member with this name; `defradb fleet status` lists the names",
                         "Name",
                         name));
-    Acknowledgements.check(
-        ids,
-        Optional.ofNullable(member.report())
-            .map(MemberReport::account)
-            .map(MemberAccount::ids)
-            .orElse(Set.of()));
+    Optional<MemberAccount> account =
+        Optional.ofNullable(member.report()).map(MemberReport::account);
+    Acknowledgements.check(ids, account.map(MemberAccount::ids).orElse(Set.of()));
     PeerId peer = PeerId.parse(member.peerId());
     membership
         .registry()
         .mergeHistories(
             List.of(
                 MemberHistory.of(peer, "").withAcknowledged(ids, membership.clock().instant())));
-    LOG.atInfo()
-        .addKeyValue("Name", member.name())
-        .addKeyValue("Entries", ids)
-        .log("Acknowledged entries of a member's account");
+    Stream.concat(
+            account.orElseThrow().entries().stream()
+                .filter(it -> ids.contains(it.id()))
+                .map(AccountEntry::text),
+            account.orElseThrow().warnings().stream()
+                .filter(it -> ids.contains(it.id()))
+                .map(Warning::text))
+        .forEach(
+            text ->
+                LOG.atInfo()
+                    .addKeyValue("Name", member.name())
+                    .addKeyValue("Entry", text)
+                    .log("Acknowledged an entry of a member"));
     if (peer.equals(state.self())) {
       links.acknowledge(ids);
     }

@@ -18,6 +18,7 @@ import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
 import io.defradb.replication.Warning;
+import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -250,5 +251,21 @@ class FleetStatusTest {
         .containsExactly("unique_index");
     hub.fleet().acknowledge("hub-a", account(hub, "hub-a").ids());
     assertThat(hub.replication().warnings()).isEmpty();
+  }
+
+  @Test
+  void givenARestoredHub_whenTheOtherHubSendsItOlderReports_thenItSoonHasTheCurrentOnes() {
+    SimulatedDisk.Copy copy = otherHub.disk().copy();
+    fleet.run(Duration.ofMinutes(30));
+    otherHub.kill();
+    fleet.run(Duration.ofMinutes(2));
+    lose(hub);
+    otherHub.disk().restore(copy);
+
+    otherHub.start();
+    fleet.run(Duration.ofSeconds(45));
+
+    assertThat(account(otherHub, "hub-a").entries()).hasSize(1);
+    assertThat(row(otherHub, "hub-a").findings()).isEmpty();
   }
 }
