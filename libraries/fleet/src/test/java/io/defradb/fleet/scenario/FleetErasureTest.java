@@ -324,6 +324,9 @@ class FleetErasureTest {
     fleet.run(Duration.ofMinutes(2));
 
     assertThat(count(hub)).isEqualTo(keepsCommits ? 0 : 1);
+    assertThat(hub.replication().warnings())
+        .filteredOn(it -> it.cause().equals("erasure_rejected"))
+        .hasSize(keepsCommits ? 0 : 1);
   }
 
   @Test

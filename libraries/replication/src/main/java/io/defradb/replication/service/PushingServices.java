@@ -118,7 +118,8 @@ final class PushingServices implements AutoCloseable {
             context.served().erasures(),
             transport.views,
             replicators,
-            context.scheduler());
+            context.scheduler(),
+            receiving.warnings);
     erasure.start();
     var keeper =
         new KeeperServer(

@@ -17,6 +17,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.ErasureRules;
 import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.JournalReader;
 import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.protocol.erasure.ErasureRequest;
@@ -73,7 +74,8 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
       Erasures erasures,
       Views views,
       Replicators replicators,
-      Scheduler scheduler) {
+      Scheduler scheduler,
+      Warnings warnings) {
     this.host = host;
     this.key = key;
     this.database = database;
@@ -81,7 +83,8 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
     this.views = views;
     this.replicators = replicators;
     this.workers = scheduler.workers();
-    follower = new JournalFollower(host, key, database, erasures.processor(), views, workers);
+    follower =
+        new JournalFollower(host, key, database, erasures.processor(), views, workers, warnings);
     contacts =
         new PeerContacts(
             host,

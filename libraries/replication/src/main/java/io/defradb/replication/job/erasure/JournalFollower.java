@@ -19,6 +19,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.ErasureRules;
 import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.JournalPage;
 import io.defradb.replication.gate.reader.Signatures;
 import io.defradb.replication.protocol.erasure.ErasureRequest;
@@ -45,7 +46,8 @@ record JournalFollower(
     Database database,
     OrderProcessor processor,
     Views views,
-    Executor workers) {
+    Executor workers,
+    Warnings warnings) {
   private static final Logger LOG = Loggers.get("net");
   private static final int PAGES_MAX = 2_000;
   private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
@@ -213,6 +215,16 @@ record JournalFollower(
         processor.accept(new AcceptedOrder(offered.signed(), accepted));
       }
 
+      if (rules().countUnsettled(receipt) > 0) {
+        warnings.add(
+            "erasure_rejected",
+            order.collection(),
+            order.docIds().get(accepted.nextClearBit(0)).text(),
+            "this node does not obey an order of "
+                + signer
+                + " to erase it and possibly others. `erase export` on a node that has obeyed, and `erase import`, carry the order out",
+            Warnings.Lifetime.PASSING);
+      }
       if (isSettled && rules().countUnsettled(receipt) > 0) {
         isSettled = false;
         LOG.atWarn()
