@@ -40,7 +40,7 @@ class ReleasedMemberChangeTest {
       hub.send("POST", "/fleet/change", "{'name':'pump','labels':{'site':'south'}}");
 
       Replicas.on(device).awaitRows(NOBODY, "Task", "name", "far");
-      FleetFile.awaitState(hub, "pump", "ok");
+      assertThat(FleetFile.member(device, "pump").at("/labels/site").asText()).isEqualTo("south");
     }
   }
 

@@ -20,50 +20,57 @@ public interface Fleet {
    *
    * @param expectedNumber the {@link Plan#number} that the caller has reviewed; 0 = any
    */
-  Plan apply(String yaml, long expectedNumber, Principal caller, Confirmation confirmation);
+  default Plan apply(
+      String yaml, long expectedNumber, Principal caller, Confirmation confirmation) {
+    throw new UnsupportedOperationException();
+  }
 
   /** Applies a file, unless that is known to strand writes. */
-  default Plan apply(String yaml, long expectedNumber, Principal caller) {
-    return apply(yaml, expectedNumber, caller, Confirmation.REQUIRED_IF_KNOWN);
-  }
+  Plan apply(String yaml, long expectedNumber, Principal caller);
 
   /**
    * Issues a token. With the name of a device, it is for that device, which keeps its data. It also
    * keeps its role or its labels if the request has none.
    */
-  Invitation invite(Invitation.Request request, Confirmation confirmation);
+  default Invitation invite(Invitation.Request request, Confirmation confirmation) {
+    throw new UnsupportedOperationException();
+  }
 
   /** Issues a token, unless redeeming it is known to strand writes. */
-  default Invitation invite(Invitation.Request request) {
-    return invite(request, Confirmation.REQUIRED_IF_KNOWN);
-  }
+  Invitation invite(Invitation.Request request);
 
   /**
    * Changes the role and labels of a device, also of an offline one, and returns what that strands.
    */
-  List<Stranding> change(MemberChange change, Confirmation confirmation);
+  default List<Stranding> change(MemberChange change, Confirmation confirmation) {
+    throw new UnsupportedOperationException();
+  }
 
   /** Admits a device that this hub rejects because a revoked hub has signed its certificate. */
-  void admit(String name);
+  default void admit(String name) {
+    throw new UnsupportedOperationException();
+  }
 
   /**
    * Redeems a new token on a device that is a member already. The device keeps its data. Throws if
    * the hub rejects the token. If the hub cannot be reached, it throws too, and the device keeps
    * dialling it.
    */
-  void join(String token);
+  default void join(String token) {
+    throw new UnsupportedOperationException();
+  }
 
   /**
    * Excludes a member for good, and returns what that strands.
    *
    * @param keepsCommits whether other members may still deliver the commits that it has signed
    */
-  List<Stranding> revoke(String name, boolean keepsCommits, Confirmation confirmation);
+  default List<Stranding> revoke(String name, boolean keepsCommits, Confirmation confirmation) {
+    throw new UnsupportedOperationException();
+  }
 
   /** Excludes a member, unless that is known to strand writes. */
-  default void revoke(String name, boolean keepsCommits) {
-    revoke(name, keepsCommits, Confirmation.REQUIRED_IF_KNOWN);
-  }
+  void revoke(String name, boolean keepsCommits);
 
   /** Returns all members on a hub, and only this node on a device; empty outside a fleet. */
   Optional<FleetStatus> status();

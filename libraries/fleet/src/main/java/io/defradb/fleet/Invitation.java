@@ -13,6 +13,11 @@ import java.util.Map;
  */
 public record Invitation(
     String token, String role, int uses, Instant expiry, List<Stranding> strandings) {
+  /** Creates an invitation that strands nothing. */
+  public Invitation(String token, String role, int uses, Instant expiry) {
+    this(token, role, uses, expiry, List.of());
+  }
+
   /**
    * The properties of the members that join with an invitation.
    *
