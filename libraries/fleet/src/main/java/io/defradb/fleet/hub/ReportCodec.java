@@ -3,6 +3,7 @@ package io.defradb.fleet.hub;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.signed.Fields;
+import io.defradb.multiformats.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,13 +42,26 @@ public final class ReportCodec {
         .put("s", report.sentBytes())
         .put("r", report.receivedBytes())
         .put("p", problems)
-        .put("A", account == null ? null : AccountCodec.encode(account))
+        .put("A", account == null ? null : encode(account))
         .put("n", report.notes().isEmpty() ? null : truncate(report.notes()));
+  }
+
+  /**
+   * Encodes the account as a byte string. Hubs pass reports on inside other records, and a nested
+   * map would exceed the depth that they decode.
+   */
+  private static Bytes encode(MemberAccount account) {
+    Fields fields = AccountCodec.encode(account);
+    return fields.keys().isEmpty() ? Bytes.EMPTY : fields.encode();
+  }
+
+  private static MemberAccount decode(Bytes account) {
+    return AccountCodec.decode(account.isEmpty() ? new Fields() : Fields.decode(account));
   }
 
   /** Decodes a report. */
   public static MemberReport decode(Fields fields) {
-    MemberAccount account = fields.optional("A", AccountCodec::decode);
+    MemberAccount account = fields.has("A") ? decode(fields.bytes("A")) : null;
     List<String> problems = new ArrayList<>(fields.list("p", String.class));
     if (account != null) {
       problems.remove(UNDELIVERED);
