@@ -2,6 +2,7 @@ package io.defradb.db.removal;
 
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
+import io.defradb.db.UnloggedRights;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.HeadList;
@@ -76,6 +77,8 @@ public final class Removal {
     DocumentRecord record = Objects.requireNonNull(removeState(collection, markers));
     floors.merge(collection.collectionId(), record.lastSeq(), Math::max);
     isDigestChanged |= marker.heads().isEmpty();
+    // A peer may not have read the revocations yet whose log entries go with the document.
+    new UnloggedRights(transaction).addIfRevoked(collection, docId, target.clock().instant());
     // A peer that has not seen the later commits knows the document by the last commit that it
     // sent.
     Map<Origin, Cid> lastByOrigin = new HashMap<>();

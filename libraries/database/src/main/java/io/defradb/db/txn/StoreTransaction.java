@@ -16,6 +16,7 @@ import io.defradb.db.LocalState;
 import io.defradb.db.ReadListener;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.UnloggedRights;
 import io.defradb.db.account.UndeliveredDocuments;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
@@ -41,6 +42,7 @@ import io.defradb.document.DocId;
 import io.defradb.lens.Lenses;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -339,6 +341,7 @@ final class StoreTransaction implements Transaction {
       CollectionVersion collection, DocId docId, boolean isOwnerReplaced) {
     CommitReader.Tip tip = reader.tip(collection, docId).orElse(null);
     if (tip == null) {
+      noteUnlogged(collection, docId);
       return;
     }
     accessStore.noteChange();
@@ -362,7 +365,18 @@ final class StoreTransaction implements Transaction {
                     tip.heads(),
                     database.settings().clock().instant(),
                     origin))
-        .ifPresent(entry -> commits.add(Commit.ofEntry(entry)));
+        .ifPresentOrElse(
+            entry -> commits.add(Commit.ofEntry(entry)), () -> noteUnlogged(collection, docId));
+  }
+
+  /** Lets peers learn of changed rights of a document that is evicted, or otherwise not stored. */
+  private void noteUnlogged(CollectionVersion collection, DocId docId) {
+    Instant now = database.settings().clock().instant();
+    if (markers().of(collection.collectionId(), docId).eviction() != null) {
+      new UnloggedRights(this).add(collection, docId, now);
+    } else {
+      new UnloggedRights(this).addIfRevoked(collection, docId, now);
+    }
   }
 
   @Override

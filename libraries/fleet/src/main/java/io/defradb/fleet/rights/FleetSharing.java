@@ -157,6 +157,11 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   }
 
   @Override
+  public List<String> grantedFilters(PeerId member, String collectionId) {
+    return directory.grantedFilters(member, collectionId);
+  }
+
+  @Override
   public Set<String> holders(
       Transaction transaction, Scopes scopes, OrderTraces traces, Set<String> neighbours) {
     FleetState state = records.state().orElse(null);

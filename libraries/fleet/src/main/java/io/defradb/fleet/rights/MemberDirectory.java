@@ -1,6 +1,7 @@
 package io.defradb.fleet.rights;
 
 import io.defradb.cache.LruMap;
+import io.defradb.fleet.hub.Grant;
 import io.defradb.fleet.hub.HistoryRecorder;
 import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.RegisteredDevice;
@@ -10,6 +11,7 @@ import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -96,6 +98,16 @@ public final class MemberDirectory {
             .find(peer)
             .filter(it -> it.value().keepsCommits())
             .isPresent();
+  }
+
+  /** On a hub, returns all filters by which a member was ever allowed to read a collection. */
+  List<String> grantedFilters(PeerId member, String collectionId) {
+    return registry.history(member).stream()
+        .flatMap(history -> history.grants().stream())
+        .filter(grant -> grant.isReadable() && grant.collectionId().equals(collectionId))
+        .map(Grant::filter)
+        .distinct()
+        .toList();
   }
 
   /** On a hub, returns the IDs of the members that may have had documents. Uses the store. */

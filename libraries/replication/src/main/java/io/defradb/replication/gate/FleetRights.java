@@ -6,8 +6,10 @@ import io.defradb.acp.field.FieldGrants;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rights of a peer in a fleet. The custodians of a document are the hubs and its creator. */
@@ -21,14 +23,42 @@ final class FleetRights extends PeerRights {
 
   @Override
   public Optional<Offer> offer() {
-    return view.collection(id)
-        .filter(any -> view.sharesRights())
-        .map(
-            any ->
-                new Offer(
-                    collection,
-                    view.scope(id).filter(),
-                    docId -> isInScope(docId) || isCreator(docId)));
+    if (!view.sharesRights()) {
+      return Optional.empty();
+    }
+    String filter = view.scope(id).filter();
+    List<String> granted = members.grantedFilters(view.peer, id);
+    List<String> earlier = granted.stream().filter(it -> !it.equals(filter)).toList();
+    boolean isExchanged = view.collection(id).isPresent();
+    if (!isExchanged && earlier.isEmpty()) {
+      return Optional.empty();
+    }
+    // No filter can be tested on a document that this node has evicted.
+    Predicate<DocId> isCurrent =
+        docId -> isInScope(docId) || isCreator(docId) || (view.isHub() && !isStored(docId));
+    return Optional.of(
+        new Offer(
+            collection,
+            filter + String.join("", earlier),
+            docId -> isExchanged && isCurrent.test(docId),
+            docId ->
+                !granted.isEmpty()
+                    && (!isStored(docId) || earlier.stream().anyMatch(it -> matched(it, docId)))));
+  }
+
+  private boolean matched(String filter, DocId docId) {
+    return view.views.scopes().matching(transaction, collection, filter).lastSharedSeq(docId) > 0;
+  }
+
+  /** A device keeps the documents of a flow that has ended, so it follows its hubs' revocations. */
+  @Override
+  public boolean areRevocationsAccepted() {
+    return areAccepted() || (view.sharesRights() && members.isAuthority(view.peer));
+  }
+
+  @Override
+  public boolean mayRevoke(DocId docId) {
+    return members.isAuthority(view.peer);
   }
 
   @Override

@@ -46,6 +46,11 @@ public interface Members {
     return List.of();
   }
 
+  /** On a hub, returns all filters by which a member was ever allowed to read a collection. */
+  default List<String> grantedFilters(PeerId member, String collectionId) {
+    return List.of();
+  }
+
   /** Returns the DID that a member has proven when it joined; empty for other peers. */
   default Optional<String> memberDid(PeerId peer) {
     return Optional.empty();

@@ -15,8 +15,14 @@ import java.util.function.Predicate;
  *
  * @param selection a string that changes if other documents are selected, and contains the names of
  *     the fields that decide
+ * @param former selects further documents of which the peer may still have a copy. It receives only
+ *     their revocations
  */
-public record Offer(CollectionVersion collection, String selection, Predicate<DocId> documents) {
+public record Offer(
+    CollectionVersion collection,
+    String selection,
+    Predicate<DocId> documents,
+    Predicate<DocId> former) {
   private static final int HASH_BYTES = 12;
 
   /** Returns a hash that changes if other documents could be selected. */
@@ -37,6 +43,6 @@ public record Offer(CollectionVersion collection, String selection, Predicate<Do
         && (entry.kind() == LogEntry.Kind.ACCESS
             || entry.op() == LogEntry.Op.CREATE
             || entry.fields().stream().anyMatch(selection::contains))
-        && documents.test(docId);
+        && (documents.test(docId) || (entry.kind() == LogEntry.Kind.ACCESS && former.test(docId)));
   }
 }

@@ -24,7 +24,20 @@ final class OpenRights extends PeerRights {
     PushedDocuments pushed = view.pushed();
     return pushed
         .describeTrust(id)
-        .map(trust -> new Offer(collection, trust, docId -> pushed.contains(id, docId)));
+        .map(
+            trust ->
+                new Offer(collection, trust, docId -> pushed.contains(id, docId), docId -> false));
+  }
+
+  @Override
+  public boolean areRevocationsAccepted() {
+    return areAccepted();
+  }
+
+  /** Includes a source that has lost its right, because it may be the only way to this node. */
+  @Override
+  public boolean mayRevoke(DocId docId) {
+    return DocumentSources.contains(transaction.local(), view.peer, id, docId);
   }
 
   @Override

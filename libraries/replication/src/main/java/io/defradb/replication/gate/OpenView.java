@@ -67,7 +67,7 @@ final class OpenView extends PeerView {
     return docId ->
         (isTarget && pushed().isUpdating(collectionId, docId))
             || FirstCommit.entry(transaction, collection, docId)
-                .filter(this::hasDelivered)
+                .filter(first -> hasDelivered(first) && !isRevokedRelay(collectionId, docId))
                 .isPresent();
   }
 

@@ -60,20 +60,22 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
   public abstract Optional<Offer> offer();
 
   /**
-   * Returns the {@link #offer}, extended by the documents of which the peer has a reader's copy.
+   * Returns the {@link #offer}, extended by the documents whose rights the peer has received
+   * before.
    */
   Optional<Offer> offerWithCopies() {
     Optional<Offer> offer = offer();
     PeerCopies copies = copies();
-    if (view.sharesRights() || copies.isEmpty()) {
+    if (view.sharesRights() || (offer.isEmpty() && copies.isEmpty())) {
       return offer;
     }
     Predicate<DocId> offered = offer.map(Offer::documents).orElse(docId -> false);
     return Optional.of(
         new Offer(
             collection,
-            offer.map(Offer::selection).orElse("") + "+",
-            offered.or(copies::contains)));
+            offer.map(Offer::selection).orElse("") + "*",
+            offered.or(copies::contains),
+            docId -> false));
   }
 
   /** Returns whether the peer may learn all rights of a document, and not only revocations. */
@@ -85,11 +87,14 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
 
   /** Returns whether the peer may take a reader's copy of a document, and has none yet. */
   public boolean isNewReader(DocId docId) {
+    return isUnrecorded(docId) && !view.isEntrusted(id, docId) && maySeeGrants(docId);
+  }
+
+  /** Returns whether nothing would send the peer later revocations once its offer has ended. */
+  public boolean isUnrecorded(DocId docId) {
     return !view.sharesRights()
-        && !view.isEntrusted(id, docId)
         && transaction.access().owner(collection, docId) != null
-        && !copies().contains(docId)
-        && maySeeGrants(docId);
+        && !copies().contains(docId);
   }
 
   PeerCopies copies() {
@@ -100,6 +105,12 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
   public boolean areAccepted() {
     return view.rules.exchangesRights(view.peer) && view.receives(collection);
   }
+
+  /** Returns whether the peer's revocations are accepted, even if no other rights are. */
+  public abstract boolean areRevocationsAccepted();
+
+  /** Returns whether the peer may revoke relationships to a document, even if it may grant none. */
+  public abstract boolean mayRevoke(DocId docId);
 
   /** Returns a string that changes when rights that were ignored would be accepted. */
   public abstract Optional<String> describeTrust();

@@ -414,7 +414,25 @@ public abstract sealed class PeerView permits OpenView, FleetView {
   }
 
   boolean isSource(String collectionId, DocId docId) {
-    return DocumentSources.contains(transaction.local(), peer, collectionId, docId);
+    return DocumentSources.contains(transaction.local(), peer, collectionId, docId)
+        && !isRevokedRelay(collectionId, docId);
+  }
+
+  /** Returns whether the peer has passed a document on as a reader, and may no longer read it. */
+  boolean isRevokedRelay(String collectionId, DocId docId) {
+    List<String> dids = DocumentSources.identities(transaction.local(), peer);
+    CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
+    if (dids.isEmpty()
+        || collection == null
+        || collection.policy() == null
+        || transaction.access().isExternal()) {
+      return false;
+    }
+    return transaction.rights().relationships(collection, docId).entrySet().stream()
+            .filter(it -> !it.getValue().isGranted() && dids.contains(it.getKey().actor()))
+            .map(it -> new Principal(it.getKey().actor()))
+            .anyMatch(it -> !transaction.access().isAllowed(it, Permission.READ, collection, docId))
+        && !rights(collection).creator(docId).equals(peer.toString());
   }
 
   /** Returns whether a trusted replicator pushes a document to the peer, or it came from there. */

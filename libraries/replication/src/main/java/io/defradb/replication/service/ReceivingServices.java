@@ -86,7 +86,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             scheduler,
             context.clock(),
             context.random(),
-            warnings);
+            warnings,
+            transport.identities::prove);
     fieldKeys =
         new FieldKeyExchange(
             new KeyContext(

@@ -447,6 +447,102 @@ class ProtectedCopiesTest {
   }
 
   @Test
+  void givenATargetThatIsNoLongerTrusted_whenARelationshipIsRevoked_thenItFollows() {
+    DocId note = share();
+    home.replication().setReplicator(reader.asTarget(true));
+    assertArrivesProtected(reader, note);
+    home.replication().setReplicator(reader.asTarget(false));
+    run(20);
+
+    revoke(note, BOB.did());
+    run(20);
+
+    assertThat(shows(reader, BOB, note)).isFalse();
+    assertThat(shows(reader, OWNER, note)).isTrue();
+  }
+
+  @Test
+  void givenAnEvictedDocument_whenARelationshipIsRevoked_thenItsKeeperFollows() {
+    DocId note = share(reader);
+    push(home, reader);
+    assertArrivesProtected(reader, note);
+    evictAtHome(note);
+
+    revoke(note, BOB.did());
+    run(20);
+
+    assertThat(shows(reader, BOB, note)).isFalse();
+  }
+
+  @Test
+  void givenAReaderThatIsAway_whenTheDocumentIsEvictedAfterARevocation_thenItStillLearnsOfIt() {
+    SimulatedNode far = node("far");
+    DocId note = share(reader, far);
+    push(home, reader);
+    transfer(Way.DOCUMENT_SYNC, home, far, List.of(note));
+    assertArrivesProtected(far, note);
+    run(20);
+    far.kill();
+    revoke(note, BOB.did());
+    evictAtHome(note);
+
+    far.start();
+    far.host().connect(home.addresses());
+    run(20);
+
+    assertThat(shows(far, BOB, note)).isFalse();
+  }
+
+  private void evictAtHome(DocId note) {
+    home.retention().set(COLLECTION, RetentionNodes.evictAfter(1, reader));
+    assertThat(
+            network
+                .schedule()
+                .runUntil(() -> !shows(home, Principal.NODE, note), Duration.ofMinutes(1)))
+        .isTrue();
+  }
+
+  @Test
+  void givenARelayThatIsRevoked_thenItNoLongerReadsOrWritesAtTheNextNode() {
+    SimulatedNode far = node("far");
+    push(home, reader);
+    push(reader, far);
+    DocId note = share(reader, far);
+    assertArrivesProtected(far, note);
+    push(home, far);
+    push(far, reader);
+    Cid before = head(reader, note);
+
+    revoke(note, reader.did());
+    run(20);
+    home.replica().update(OWNER, COLLECTION, note, "{\"text\":\"later\"}");
+    run(60);
+    assertThat(head(far, note)).isEqualTo(head(home, note));
+    assertThat(head(reader, note)).isEqualTo(before);
+
+    reader.replica().update(Principal.NODE, COLLECTION, note, "{\"text\":\"forged\"}");
+    run(60);
+    List<Cid> heads = read(far, (it, notes) -> it.commits().tip(notes, note).orElseThrow().heads());
+    assertThat(heads).containsExactly(head(home, note));
+  }
+
+  @Test
+  void givenARevokedRelayAsTheOnlyWay_whenAnotherRelationshipIsRevoked_thenTheNextNodeFollows() {
+    SimulatedNode far = node("far");
+    push(home, reader);
+    push(reader, far);
+    DocId note = share(reader, far);
+    assertArrivesProtected(far, note);
+    revoke(note, reader.did());
+    run(20);
+
+    revoke(note, BOB.did());
+    run(20);
+
+    assertThat(shows(far, BOB, note)).isFalse();
+  }
+
+  @Test
   void givenAnEvictedCopy_whenItReturns_thenItIsStillProtected() {
     DocId note = share(reader);
     push(home, reader);

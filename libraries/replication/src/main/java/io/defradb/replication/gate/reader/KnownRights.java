@@ -45,6 +45,9 @@ public final class KnownRights {
 
   /** Makes the later changes of the rights of documents go to a peer. Writes the store. */
   void recordCopies(PeerId peer, String collectionId, List<DocId> docIds) {
+    if (docIds.isEmpty()) {
+      return;
+    }
     ConflictRetry.OWN.commit(
         database,
         it -> docIds.forEach(new PeerCopies(it.local(), peer.toString(), collectionId)::add));

@@ -2,6 +2,7 @@ package io.defradb.replication.gate.reader;
 
 import io.defradb.acp.DocumentRights;
 import io.defradb.db.Transaction;
+import io.defradb.db.UnloggedRights;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
@@ -32,6 +33,7 @@ final class RightsPageBuilder {
   private static final Logger LOG = Loggers.get("net");
   private static final int BYTES_MAX = 128 << 10;
   private static final int EXAMINED_MAX = 10_000;
+  private static final int UNLOGGED_MAX = 1_000;
 
   private final PeerView view;
   private final Transaction transaction;
@@ -98,10 +100,28 @@ final class RightsPageBuilder {
     RightsPosition position =
         addExisting(RightsPosition.resume(after, Offer.hash(offers.values()), log));
     long seq = addChanged(LogPosition.seq(position.log(), log));
+    var unlogged = new UnloggedRights(transaction);
+    long stamp = addUnlogged(unlogged, position.unlogged());
     return new RightsPage(
         entries,
-        position.after(seq, log).encode(),
-        position.collection() < offers.size() || seq < log.newestSeq());
+        position.after(seq, log, stamp).encode(),
+        position.collection() < offers.size() || seq < log.newestSeq() || stamp < unlogged.last());
+  }
+
+  /** Returns the stamp of the last change that was examined. */
+  private long addUnlogged(UnloggedRights unlogged, long after) {
+    long stamp = Math.min(after, unlogged.last()); // it is greater after a restore
+    for (UnloggedRights.Change change : unlogged.after(stamp, UNLOGGED_MAX)) {
+      if (isFull()) {
+        break;
+      }
+      stamp = change.stamp();
+      Offer offer = offers.get(change.collectionId());
+      if (offer != null && !added.contains(change.docId())) {
+        addIfOffered(offer, change.docId());
+      }
+    }
+    return stamp;
   }
 
   private RightsPosition addExisting(RightsPosition position) {
@@ -132,10 +152,21 @@ final class RightsPageBuilder {
     }
     examined++;
     lastExamined = docId;
+    addIfOffered(offer, docId);
+    return true;
+  }
+
+  private void addIfOffered(Offer offer, DocId docId) {
     if (offer.documents().test(docId)) {
       add(offer, docId, false);
+    } else if (offer.former().test(docId)) {
+      added.add(docId);
+      known
+          .find(transaction, offer.collection(), docId)
+          .map(rights -> limited(docId, rights.withoutGrants()))
+          .filter(rights -> !rights.relationships().isEmpty())
+          .ifPresent(rights -> add(offer.collection().collectionId(), docId, rights));
     }
-    return true;
   }
 
   /** Returns the sequence number of the last log entry that was examined. */
@@ -148,7 +179,7 @@ final class RightsPageBuilder {
         DocId docId = entry.docId();
         Offer offer = offers.get(LoggedCollection.id(transaction, entry));
         if (docId != null && offer != null && !added.contains(docId) && offer.isAffectedBy(entry)) {
-          add(offer, docId, false);
+          addIfOffered(offer, docId);
         }
       }
     }
@@ -196,35 +227,43 @@ final class RightsPageBuilder {
    * @param log a {@link LogPosition}
    * @param collection index of the collection whose existing documents come next
    * @param next the DocID at which that collection continues
+   * @param unlogged the last stamp of {@link UnloggedRights} that was read
    */
-  private record RightsPosition(Bytes offers, Bytes log, int collection, DocId next) {
+  private record RightsPosition(
+      Bytes offers, Bytes log, int collection, DocId next, long unlogged) {
     /**
      * Returns the peer's position, or the beginning if it belongs to other offers or another log.
      */
     static RightsPosition resume(Bytes encoded, Bytes offers, LogReader log) {
       var in = new ByteSource(encoded.unsafeArray());
       if (!in.isAtEnd() && in.prefixed().equals(offers)) {
-        var position = new RightsPosition(offers, in.prefixed(), in.small(), ChainCodec.docId(in));
+        var position =
+            new RightsPosition(
+                offers,
+                in.prefixed(),
+                in.small(),
+                ChainCodec.docId(in),
+                in.isAtEnd() ? 0 : in.varint());
         if (LogPosition.seq(position.log, log) > 0) {
           return position;
         }
       }
       return new RightsPosition(
-          offers, LogPosition.after(log.newestSeq(), log), 0, ChainHeads.COLLECTION);
+          offers, LogPosition.after(log.newestSeq(), log), 0, ChainHeads.COLLECTION, 0);
     }
 
     RightsPosition at(int index, DocId docId) {
-      return new RightsPosition(offers, log, index, docId);
+      return new RightsPosition(offers, log, index, docId, unlogged);
     }
 
-    RightsPosition after(long seq, LogReader reader) {
-      return new RightsPosition(offers, LogPosition.after(seq, reader), collection, next);
+    RightsPosition after(long seq, LogReader reader, long stamp) {
+      return new RightsPosition(offers, LogPosition.after(seq, reader), collection, next, stamp);
     }
 
     Bytes encode() {
       var out = new ByteSink().prefixed(offers).prefixed(log).varint(collection);
       ChainCodec.write(out, next);
-      return Bytes.wrap(out.toBytes());
+      return Bytes.wrap(out.varint(unlogged).toBytes());
     }
   }
 }

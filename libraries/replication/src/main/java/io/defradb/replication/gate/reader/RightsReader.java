@@ -1,11 +1,13 @@
 package io.defradb.replication.gate.reader;
 
+import io.defradb.db.UnloggedRights;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.Offer;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.PeerView;
+import io.defradb.replication.gate.RightsEntry;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,8 +23,11 @@ public final class RightsReader {
   /** Learns of the peers that have read all rights. */
   @FunctionalInterface
   public interface Listener {
-    /** Reports that a peer has read the offers with this hash, up to the log entry {@code seq}. */
-    void caughtUp(PeerId peer, Bytes offers, long seq);
+    /**
+     * Reports that a peer has read the offers with this hash, up to the log entry {@code seq} and
+     * the stamp {@code unlogged} of {@link UnloggedRights}.
+     */
+    void caughtUp(PeerId peer, Bytes offers, long seq, long unlogged);
   }
 
   public RightsReader(KnownRights known, Listener listener) {
@@ -64,7 +69,10 @@ public final class RightsReader {
                         new RightsPageBuilder(view, known, offers).lookup(collectionId, docIds)));
   }
 
-  /** Returns the rights that have changed after a position. */
+  /**
+   * Returns the rights that have changed after a position. It records the caller's copies, so that
+   * revocations still reach it after its trusted replicator has ended.
+   */
   public CompletionStage<RightsPage> changes(
       PeerAccess caller, List<String> collectionIds, Bytes position) {
     return read(
@@ -73,8 +81,23 @@ public final class RightsReader {
           var requested = new TreeMap<>(offers);
           requested.keySet().retainAll(collectionIds);
           RightsPage page = new RightsPageBuilder(view, known, requested).changes(position);
+          for (Offer offer : requested.values()) {
+            String id = offer.collection().collectionId();
+            known.recordCopies(
+                view.peer(),
+                id,
+                page.entries().stream()
+                    .filter(entry -> entry.collectionId().equals(id))
+                    .map(RightsEntry::docId)
+                    .filter(view.rights(offer.collection())::isUnrecorded)
+                    .toList());
+          }
           if (!page.isMore()) {
-            listener.caughtUp(view.peer(), Offer.hash(offers.values()), view.version().seq());
+            listener.caughtUp(
+                view.peer(),
+                Offer.hash(offers.values()),
+                view.version().seq(),
+                new UnloggedRights(view.transaction()).last());
           }
           return page;
         });

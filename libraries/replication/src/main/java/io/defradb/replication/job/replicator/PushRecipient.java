@@ -197,8 +197,8 @@ final class PushRecipient implements DocumentSelection.Receiver {
           .addKeyValue("Collection", collection.name())
           .addKeyValue("DocID", docId)
           .log(
-              "Pushing protected documents. They stay protected on a Java node with the"
-                  + " same policy; on any other peer they are public");
+              "Pushing protected documents. They stay protected on a peer of this version with"
+                  + " the same policy; on a Go node or an earlier release they can become public");
     }
     if (!mayRead && replicators != null) {
       isWithholdingLogged = true;

@@ -100,13 +100,14 @@ final class Follower {
       }
       return new RightsRequest.Changes(wanted.collectionIds, position(transaction, wanted))
           .send(context.host(), peer)
+          .thenCompose(page -> context.identifyRelay(peer, page))
           .thenApplyAsync(page -> apply(page, wanted), context.workers())
           .exceptionally(this::failed);
     }
   }
 
   private Outcome apply(RightsPage page, Wanted wanted) {
-    if (!receiver.receive(peer, page.entries())) {
+    if (!receiver.receiveChanges(peer, page.entries())) {
       throw new DefraException(ErrorCode.BUSY, "the peer's rights in the fleet have changed");
     }
     byte[] value = new ByteSink().prefixed(wanted.hash).prefixed(page.position()).toBytes();
@@ -140,10 +141,13 @@ final class Follower {
     var hashed = new ByteSink().octet(context.isAuthority(peer) ? 1 : 0);
     for (CollectionVersion collection : PeerRights.protectedCollections(transaction)) {
       PeerRights rights = context.rights(transaction, peer, collection);
-      if (rights.areAccepted()) {
+      if (rights.areRevocationsAccepted()) {
         ids.add(collection.collectionId());
         hashed.varint(transaction.catalog().shortId(collection.collectionId())); // new after a drop
         rights.describeTrust().ifPresent(hashed::text);
+        if (!rights.areAccepted()) {
+          hashed.octet(0);
+        }
       }
     }
     return new Wanted(ids, Offer.hash(hashed));

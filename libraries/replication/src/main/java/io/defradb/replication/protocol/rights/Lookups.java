@@ -94,6 +94,7 @@ final class Lookups {
     return new RightsRequest.Lookup(collectionId, docIds)
         .send(context.host(), peer)
         .exceptionallyCompose(Lookups::emptyIfUnsupported)
+        .thenCompose(page -> context.identifyRelay(peer, page))
         .thenComposeAsync(
             page -> {
               List<RightsEntry> entries =

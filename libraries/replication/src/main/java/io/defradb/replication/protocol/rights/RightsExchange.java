@@ -1,5 +1,6 @@
 package io.defradb.replication.protocol.rights;
 
+import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
@@ -30,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -67,10 +69,17 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
       Scheduler scheduler,
       InstantSource clock,
       RandomGenerator random,
-      Warnings warnings) {
+      Warnings warnings,
+      Function<PeerId, CompletionStage<Principal>> identities) {
     context =
         new RightsContext(
-            host, database, views, new KnownRights(database, host.id(), random), scheduler, clock);
+            host,
+            database,
+            views,
+            new KnownRights(database, host.id(), random),
+            scheduler,
+            clock,
+            identities);
     receiver = new RightsReceiver(context, warnings);
     subscribers = new Subscribers(context);
     var lookups = new Lookups(context, receiver);

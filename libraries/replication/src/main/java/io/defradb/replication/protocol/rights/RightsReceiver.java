@@ -51,8 +51,17 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
 
   private record Result(String collection, Outcome outcome) {}
 
+  /** Stores the rights that this node has requested for named documents. */
+  void receive(PeerId peer, List<RightsEntry> entries) {
+    receive(peer, entries, true);
+  }
+
   /** Returns false if entries were ignored because their collection is not accepted. */
-  boolean receive(PeerId peer, List<RightsEntry> entries) {
+  boolean receiveChanges(PeerId peer, List<RightsEntry> entries) {
+    return receive(peer, entries, false);
+  }
+
+  private boolean receive(PeerId peer, List<RightsEntry> entries, boolean areRequested) {
     if (entries.isEmpty() || !context.views().rules().exchangesRights(peer)) {
       return entries.isEmpty();
     }
@@ -71,12 +80,16 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
                   .catalog()
                   .activeById(entry.collectionId())
                   .filter(found -> found.policy() != null && !transaction.access().isExternal())
-                  .filter(found -> context.rights(transaction, peer, found).areAccepted())
+                  .filter(
+                      found -> context.rights(transaction, peer, found).areRevocationsAccepted())
                   .ifPresentOrElse(
-                      found ->
+                      found -> {
+                        if (areRequested || !isForOtherCopies(transaction, found, entry)) {
                           results.put(
                               entry.docId(),
-                              new Result(found.name(), store(transaction, peer, found, entry))),
+                              new Result(found.name(), store(transaction, peer, found, entry)));
+                        }
+                      },
                       () -> isComplete.set(false));
             }
           });
@@ -88,6 +101,16 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
         });
     examples.forEach((outcome, docId) -> log(peer, outcome, docId));
     return isComplete.get();
+  }
+
+  /** Returns whether an entry has only revocations, of a document that this node has never had. */
+  private static boolean isForOtherCopies(
+      Transaction transaction, CollectionVersion collection, RightsEntry entry) {
+    DocumentRights sent = entry.rights();
+    return !sent.relationships().isEmpty()
+        && sent.equals(sent.withoutGrants())
+        && transaction.rights().ownership(collection, entry.docId()) == null
+        && transaction.commits().tip(collection, entry.docId()).isEmpty();
   }
 
   private Outcome store(
@@ -169,6 +192,10 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
     }
     DocumentRights known = known(transaction, collection, docId);
     boolean isConfirmed = ownership != null && ownership.isConfirmed();
+    if (!rights.areAccepted()) {
+      revoke(transaction, collection, entry, rights, known, isConfirmed);
+      return Outcome.DONE;
+    }
     boolean isOtherOwner = known != null && !known.owner().equals(sent.owner());
 
     boolean hasFields = !collection.fieldPolicies().isEmpty();
@@ -204,8 +231,32 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
       return Outcome.TOO_LARGE;
     }
     if (isDeferred(transaction, peer, collection, docId)) {
+      if (merged.equals(revoke(transaction, collection, entry, rights, known, isConfirmed))) {
+        return Outcome.DONE;
+      }
       return rights.areDeferred() ? Outcome.DEFERRED : Outcome.UNTRUSTED;
     }
     return rights.store(docId, known, merged, isConfirmed) ? Outcome.DONE : Outcome.OPENS_FIELD;
+  }
+
+  /** Applies only the revocations of an entry, if the peer may revoke, and returns the result. */
+  private static @Nullable DocumentRights revoke(
+      Transaction transaction,
+      CollectionVersion collection,
+      RightsEntry entry,
+      PeerRights rights,
+      @Nullable DocumentRights known,
+      boolean isConfirmed) {
+    if (known == null
+        || !known.owner().equals(entry.rights().owner())
+        || !rights.mayRevoke(entry.docId())) {
+      return known;
+    }
+    DocumentRights merged =
+        known.merge(entry.rights().withoutGrants().withCreator(known.creator()));
+    if (!merged.equals(known)) {
+      transaction.rights().put(collection, entry.docId(), merged, isConfirmed);
+    }
+    return merged;
   }
 }

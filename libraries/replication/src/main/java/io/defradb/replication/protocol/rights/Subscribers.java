@@ -1,6 +1,7 @@
 package io.defradb.replication.protocol.rights;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.UnloggedRights;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.libp2p.peer.PeerId;
@@ -8,6 +9,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.Offer;
 import io.defradb.replication.gate.PeerRights;
+import io.defradb.replication.gate.reader.RightsReader;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
@@ -39,11 +41,13 @@ final class Subscribers {
   /** A peer that waits for a notice. Only the running pass uses its plain fields. */
   private static final class Subscriber {
     private final Bytes offers;
+    private final long unlogged;
     private long seq;
     private boolean isDue;
     private volatile boolean isSending;
 
-    Subscriber(Bytes offers, long seq) {
+    Subscriber(Bytes offers, long seq, long unlogged) {
+      this.unlogged = unlogged;
       this.offers = offers;
       this.seq = seq;
     }
@@ -58,9 +62,9 @@ final class Subscribers {
         context.scheduler().task("Notifying peers of changed rights", Backoff.LOCAL, this::pass);
   }
 
-  /** Adds a peer that has read the offers with this hash, up to the log entry {@code seq}. */
-  void add(PeerId peer, Bytes offers, long seq) {
-    waiting.put(peer, new Subscriber(offers, seq));
+  /** Adds a peer that has caught up, as {@link RightsReader.Listener} describes. */
+  void add(PeerId peer, Bytes offers, long seq, long unlogged) {
+    waiting.put(peer, new Subscriber(offers, seq, unlogged));
     if (!context.host().isConnected(peer)) {
       remove(peer);
     }
@@ -133,6 +137,7 @@ final class Subscribers {
       Transaction transaction, PeerId peer, Subscriber subscriber, List<Change> changes) {
     Map<String, Offer> offers = context.views().of(transaction, peer).rightsOffers();
     return !Offer.hash(offers.values()).equals(subscriber.offers)
+        || (!offers.isEmpty() && new UnloggedRights(transaction).last() != subscriber.unlogged)
         || changes.stream()
             .filter(change -> change.entry.seq() > subscriber.seq)
             .anyMatch(

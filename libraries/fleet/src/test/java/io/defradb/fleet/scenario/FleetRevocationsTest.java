@@ -1,0 +1,87 @@
+package io.defradb.fleet.scenario;
+
+import static io.defradb.replication.testing.SimulatedStaff.SDL;
+import static io.defradb.replication.testing.SimulatedStaff.create;
+import static io.defradb.replication.testing.SimulatedStaff.grant;
+import static io.defradb.replication.testing.SimulatedStaff.review;
+import static io.defradb.replication.testing.SimulatedStaff.revoke;
+import static io.defradb.replication.testing.SimulatedStaff.shown;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.acp.Principal;
+import io.defradb.acp.StaffPolicy;
+import io.defradb.document.DocId;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A revocation reaches every member that has a copy, also when the document no longer flows. */
+class FleetRevocationsTest {
+  private static final String YAML =
+      "name: firm\nhubs:\n  - name: hub-a\nschema: |\n  type Other { text: String } "
+          + SDL.replace("POLICY", "staff")
+          + "\npolicies:\n  staff:\n"
+          + StaffPolicy.POLICY.indent(4)
+          + "flows:\n  - {collection: Other, direction: both}\n";
+  private static final String FLOW = "  - {collection: Employee, direction: both}\n";
+
+  /** Only its identity is used, as that of a person. */
+  private SimulatedMember bob;
+
+  private boolean bobReads(SimulatedMember node, DocId docId) {
+    return review(node, new Principal(bob.did()), docId).isPresent();
+  }
+
+  private static boolean knowsOwner(SimulatedMember node, DocId docId) {
+    return node.replica()
+        .database()
+        .read(it -> it.access().owner(it.catalog().requireByName("Employee"), docId) != null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "  - {collection: Employee, direction: both, filter: name = Eve}\n"})
+  void givenAFlowThatHasEndedOrIsNarrower_whenTheHubRevokes_thenTheDeviceFollows(String flow) {
+    var fleet = new SimulatedFleet(1, YAML + FLOW);
+    bob = fleet.node("bob");
+    SimulatedMember device = fleet.join("device", "device", Map.of());
+    DocId ann = create(fleet.hub, "Ann", "diligent");
+    grant(fleet.hub, ann, "colleague", bob);
+    fleet.await("Bob reads on the device", () -> bobReads(device, ann));
+    fleet.run(Duration.ofMinutes(1));
+    SimulatedFleet.apply(fleet.hub, YAML + flow);
+    fleet.run(Duration.ofMinutes(1));
+
+    DocId later = create(fleet.hub, "Joe", "new");
+    revoke(fleet.hub, later, "colleague", bob);
+    revoke(fleet.hub, ann, "colleague", bob);
+
+    fleet.await("Bob no longer reads on the device", () -> !bobReads(device, ann));
+    assertThat(shown(device, "name")).containsExactly("Ann");
+    assertThat(knowsOwner(device, later)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ", filter: name = Ann"})
+  void givenAnEvictedDocument_whenItsDeviceGrantsAndRevokes_thenTheHubFollows(String filter) {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML
+                + "  - {collection: Employee, direction: up"
+                + filter
+                + "}\nretention:\n  - {collection: Employee, evictAfter: 5s}\n",
+            true);
+    bob = fleet.node("bob");
+    SimulatedMember device = fleet.join("device", "device", Map.of());
+    DocId ann = create(device, "Ann", "diligent");
+    fleet.await("the device has evicted it", () -> shown(device, "name").isEmpty());
+
+    grant(device, ann, "colleague", bob);
+    fleet.await("Bob reads at the hub", () -> bobReads(fleet.hub, ann));
+    revoke(device, ann, "colleague", bob);
+    fleet.await("Bob no longer reads at the hub", () -> !bobReads(fleet.hub, ann));
+  }
+}
