@@ -368,6 +368,8 @@ class TravellingRightsTest {
     edge.pushTo(hub, true);
     hub.pushTo(edge, false);
     settle();
+    hub.write(ANN, note, "text", "first"); // the first commit of a connection brings the rights
+    settle();
     hub.grant(ANN, note, "reader", BOB);
     hub.write(ANN, note, "text", "edited");
     settle();
