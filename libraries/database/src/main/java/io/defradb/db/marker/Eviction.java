@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param isPermanent whether the marker never expires
  * @param isDelivered whether Kafka had the document
  * @param custody whether a keeper still has it
+ * @param isCopy whether its last commit had come from another node
  */
 public record Eviction(
     State state,
@@ -27,7 +28,8 @@ public record Eviction(
     long epochSecond,
     boolean isPermanent,
     boolean isDelivered,
-    Custody custody) {
+    Custody custody,
+    boolean isCopy) {
   /** What is known about the keepers' copies. The ordinals are stored. */
   public enum Custody {
     KEPT,
@@ -46,7 +48,7 @@ public record Eviction(
       long epochSecond,
       boolean isPermanent,
       boolean isDelivered) {
-    this(state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, Custody.KEPT);
+    this(state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, Custody.KEPT, false);
   }
 
   /** The ordinals are stored. */
@@ -67,11 +69,12 @@ public record Eviction(
 
   public Eviction withState(State next) {
     return new Eviction(
-        next, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, custody);
+        next, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, custody, isCopy);
   }
 
   public Eviction with(Custody next) {
-    return new Eviction(state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, next);
+    return new Eviction(
+        state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, next, isCopy);
   }
 
   /** Returns whether the loss of the document is in the account. */
@@ -83,7 +86,8 @@ public record Eviction(
   public Eviction withAncestors(Collection<Cid> more) {
     List<Cid> all =
         Stream.concat(more.stream(), ancestors.stream()).distinct().limit(ANCESTORS_MAX).toList();
-    return new Eviction(state, heads, all, seq, epochSecond, isPermanent, isDelivered, custody);
+    return new Eviction(
+        state, heads, all, seq, epochSecond, isPermanent, isDelivered, custody, isCopy);
   }
 
   byte[] encode() {
@@ -96,7 +100,8 @@ public record Eviction(
             .varint(epochSecond)
             .bool(isPermanent)
             .bool(isDelivered);
-    return (custody == Custody.KEPT ? out : out.octet(custody.ordinal())).toBytes();
+    return (custody == Custody.KEPT && !isCopy ? out : out.octet(custody.ordinal()).bool(isCopy))
+        .toBytes();
   }
 
   /** Decodes a stored marker. Throws CORRUPT. */
@@ -110,6 +115,7 @@ public record Eviction(
         in.varint(),
         in.bool(),
         in.bool(),
-        in.isAtEnd() ? Custody.KEPT : in.oneOf(Custody.values()));
+        in.isAtEnd() ? Custody.KEPT : in.oneOf(Custody.values()),
+        !in.isAtEnd() && in.bool());
   }
 }

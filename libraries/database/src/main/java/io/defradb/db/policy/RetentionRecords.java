@@ -25,6 +25,7 @@ public final class RetentionRecords {
   private static final char KEEPERS = 'k';
   private static final char VOID = 'a';
   private static final char AWAITED = 'n';
+  private static final char READABLE = 'r';
   private static final char KEEPER_MARK = 'c';
   private static final int KEEPERS_MAX = 32;
 
@@ -40,7 +41,9 @@ public final class RetentionRecords {
     /** The time of the last truncation, in epoch seconds. */
     TRUNCATED_AT('T'),
     /** The number of markers whose documents no keeper had at the last audit. */
-    MISSING_DOCUMENTS('L');
+    MISSING_DOCUMENTS('L'),
+    /** The time, in epoch seconds, at which the keepers began to show this node other documents. */
+    READABLE_SINCE('R');
 
     private final char tag;
 
@@ -90,6 +93,14 @@ public final class RetentionRecords {
     } else {
       local.put(Space.RETENTION, key(AWAITED), new ByteSink().text(awaited).toBytes());
     }
+  }
+
+  /** Records the filter of the documents that the keepers show to this node. */
+  public void setReadable(String filter, long epochSecond) {
+    if (read(READABLE).filter(in -> !in.text().equals(filter)).isPresent()) {
+      set(Figure.READABLE_SINCE, epochSecond);
+    }
+    local.put(Space.RETENTION, key(READABLE), new ByteSink().text(filter).toBytes());
   }
 
   private void putKeepers(List<String> keepers) {

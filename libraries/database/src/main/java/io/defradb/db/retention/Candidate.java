@@ -20,6 +20,9 @@ final class Candidate {
   /** The estimated bytes that the removal frees. */
   long bytes;
 
+  /** Whether the document's only head has come from another node. */
+  boolean isCopy;
+
   /** {@code null} until it is decided. */
   @Nullable Outcome outcome;
 

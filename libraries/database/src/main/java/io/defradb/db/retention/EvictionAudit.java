@@ -47,6 +47,7 @@ public final class EvictionAudit {
   private final List<String> keepers;
   private final List<String> currentKeepers;
   private final long voidCount;
+  private final long readableSince;
   private final List<DocId> samples = new ArrayList<>();
   private @Nullable DocId next = DocumentKey.docId(new UUID(0, 0));
   private long markers;
@@ -64,6 +65,7 @@ public final class EvictionAudit {
     this.keepers = records.keepers();
     this.currentKeepers = records.currentKeepers();
     this.voidCount = records.voidCount();
+    this.readableSince = records.get(Figure.READABLE_SINCE);
   }
 
   /** Begins the audits that are due. */
@@ -136,7 +138,10 @@ public final class EvictionAudit {
       oldest = docId;
       oldestSeq = marker.seq();
     }
-    if (!marker.isDelivered() && (voidCount > 0 || marker.custody() != Custody.KEPT)) {
+    // A keeper denies what this node may no longer read, unless this node has written it.
+    boolean isHidden = marker.isCopy() && marker.epochSecond() <= readableSince;
+    if (!marker.isDelivered()
+        && ((voidCount > 0 && !isHidden) || marker.custody() != Custody.KEPT)) {
       claims.add(new Claim(docId, marker.heads(), false));
     }
   }

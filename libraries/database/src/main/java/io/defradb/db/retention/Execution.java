@@ -153,7 +153,9 @@ final class Execution {
               tip.seq(),
               epochSecond,
               isPermanent,
-              confirmed.isDelivered()));
+              confirmed.isDelivered(),
+              Eviction.Custody.KEPT,
+              candidate.isCopy));
       evicted.add(candidate.docId);
       expiringMarkers += isPermanent || isUnconfirmed ? 0 : 1;
       freedBytes -= isUnconfirmed ? 0 : MARKER_BYTES;

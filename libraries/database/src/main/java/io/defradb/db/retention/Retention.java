@@ -139,9 +139,11 @@ public final class Retention {
    * Replaces the keepers of a collection, also those of earlier policies, as a fleet does when its
    * hubs change. Set a policy with them afterwards.
    *
+   * @param readable the filter of the documents that they show to this node; empty = none
    * @param awaited why nothing may be removed yet although they confirm it; empty = no such reason
    */
-  public void replaceKeepers(String collection, List<String> keepers, String awaited) {
+  public void replaceKeepers(
+      String collection, List<String> keepers, String readable, String awaited) {
     ConflictRetry.OWN.commit(
         context.database(),
         transaction ->
@@ -149,7 +151,11 @@ public final class Retention {
                 .catalog()
                 .activeByName(collection)
                 .map(version -> new RetentionRecords(transaction, version))
-                .ifPresent(records -> records.replaceKeepers(keepers, awaited)));
+                .ifPresent(
+                    records -> {
+                      records.replaceKeepers(keepers, awaited);
+                      records.setReadable(readable, context.clock().instant().getEpochSecond());
+                    }));
     context.peers().audit();
   }
 

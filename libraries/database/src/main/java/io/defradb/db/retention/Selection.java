@@ -10,6 +10,7 @@ import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.Origin;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.removal.Footprint;
@@ -228,6 +229,10 @@ final class Selection {
     Candidate candidate =
         candidates.computeIfAbsent(docId, any -> new Candidate(docId, tip, isCut));
     candidate.seqs.add(entry.seq());
+    candidate.isCopy =
+        tip.heads().size() == 1
+            && entry.origin() instanceof Origin.Remote
+            && entry.kind() == LogEntry.Kind.DOCUMENT;
     candidate.bytes += size;
     bytes += size;
     selected++;

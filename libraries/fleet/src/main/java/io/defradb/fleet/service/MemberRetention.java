@@ -55,6 +55,10 @@ record MemberRetention(Retention retention, FleetStore store) {
         retention.replaceKeepers(
             collection,
             keepers,
+            description
+                .access(self.role(), self.name(), self.labels(), collection)
+                .readable()
+                .orElse(""),
             awaited(rules.get(collection), keepers.size(), state, self, description));
       }
     }

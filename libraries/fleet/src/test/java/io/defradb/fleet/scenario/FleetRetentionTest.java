@@ -253,6 +253,26 @@ class FleetRetentionTest {
   }
 
   @Test
+  void givenEvictedCopiesOutsideANarrowedFlow_whenAHubIsRevoked_thenNoLossIsReported() {
+    String yaml =
+        YAML.replace("direction: up", "direction: down, filter: \"name = a\"")
+            + "retention: [{collection: Reading, evictAfter: 10s}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    fleet.joinHub("hub-b");
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    create(fleet.hub, "a");
+    fleet.await(
+        "it has evicted", () -> device.retention().summaries().get(0).evictedDocuments() == 1);
+    SimulatedFleet.apply(fleet.hub, yaml.replace("name = a", "name = b"));
+    fleet.run(Duration.ofSeconds(30));
+
+    fleet.hub.fleet().revoke("hub-b", true);
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(device.replication().account().entries()).isEmpty();
+  }
+
+  @Test
   void givenAUsedDocumentThatIsEvicted_whenItIsRequestedAgain_thenItReturns() {
     String yaml =
         YAML.replace(", {name: hub-b}", "")

@@ -238,11 +238,6 @@ public final class LinkServices {
     }
   }
 
-  /** See {@link io.defradb.replication.job.retention.KeeperAudit#repeatAll}. */
-  public void auditKeepers() {
-    pushing.audit.repeatAll();
-  }
-
   /** Returns the service that brings evicted documents back. */
   public DocumentReturns returns() {
     return receiving.returns;
