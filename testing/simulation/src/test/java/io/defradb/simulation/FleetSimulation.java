@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -190,7 +191,7 @@ final class FleetSimulation {
   /** Keeps the commits if a hub is lost: devices may hold commits that only that hub accepted. */
   private void revoke(SimulatedMember hub, SimulatedMember device) {
     if (SimulatedFleet.find(hub, device.name()).isPresent()) {
-      hub.fleet().revoke(device.name(), doomed != null);
+      hub.fleet().revoke(device.name(), doomed != null, Confirmation.GIVEN);
       revoked.add(device);
     }
   }
