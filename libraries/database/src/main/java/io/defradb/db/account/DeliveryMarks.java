@@ -82,6 +82,13 @@ public record DeliveryMarks(Map<String, Long> delivered, long settledSeq, Bytes 
     return new DeliveryMarks(next, settledSeq, examination);
   }
 
+  /** Returns the marks after a receiver has turned out to lack the commit at a position. */
+  public DeliveryMarks before(long seq) {
+    Map<String, Long> next = new TreeMap<>(delivered);
+    next.replaceAll((filter, end) -> Math.min(end, seq - 1));
+    return new DeliveryMarks(next, Math.min(settledSeq, seq - 1), Bytes.EMPTY);
+  }
+
   /** Stores the marks of a collection. */
   public void write(LocalState local, String collectionId) {
     var out = new ByteSink().octet(VERSION).varint(delivered.size());

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class DeliveryCheck {
   private static final Duration PUSH_PAUSE = Duration.ofSeconds(1);
   private static final int ENTRIES_MAX = 10_000;
   private static final int UNCONFIRMED_MAX = 50_000;
+
+  /** Stands for the name of a document that no current flow sends. */
+  private static final String NOT_PUSHED = "";
 
   private final LinkServices services;
   private final SyncRecords records;
@@ -114,15 +118,16 @@ final class DeliveryCheck {
         return;
       }
       Map<String, String> filters = progress.filters();
+      Predicate<LogEntry> isOfEarlierFlow = services.accounting().deliveredEarlier(transaction);
       for (LogEntry entry = entries.next();
           entry != null && entry.seq() <= end;
           entry = entries.next()) {
         String name = pushedName(entry, transaction, progress, filters);
         if (name != null && entry.cid() == null) {
           lacking.add(name); // a change of rights has no commit to name
-        } else if (name != null) {
+        } else if (entry.cid() != null && (name != null || isOfEarlierFlow.test(entry))) {
           commits.add(entry.cid());
-          names.add(name);
+          names.add(name == null ? NOT_PUSHED : name);
           end = commits.size() < PullRequest.COMMITS_MAX ? end : entry.seq();
         }
       }
@@ -131,13 +136,19 @@ final class DeliveryCheck {
     scope.after(
         client.check(new PullRequest.Check(Bytes.EMPTY, commits)),
         result -> {
+          List<Cid> missing = new ArrayList<>();
           for (int i = 0; i < names.size(); i++) {
             if (!result.present().get(i)) {
               lacking.add(names.get(i));
+              missing.add(commits.get(i));
             }
           }
+          lacking.remove(NOT_PUSHED);
           if (!lacking.isEmpty()) {
             services.replicators().pushAgain(hub, lacking);
+          }
+          if (!missing.isEmpty()) { // they are withheld if no flow sends them again
+            services.accounting().revoke(missing);
           }
           load().withChecked(checked).store(records, hub);
           checkNext();

@@ -67,8 +67,17 @@ final class HubSession implements FollowerListener {
             POLLING,
             describer,
             this);
-    this.delivery = new DeliveryCheck(services, scope, connection, context.onChange());
-    this.withheld = new WithheldCheck(services.accounting(), scope, connection, context.onChange());
+    var check = new WithheldCheck(services.accounting(), scope, connection, context.onChange());
+    this.withheld = check;
+    this.delivery =
+        new DeliveryCheck(
+            services,
+            scope,
+            connection,
+            () -> {
+              check.request();
+              context.onChange().run();
+            });
     this.watch = new StallWatch(services.database(), scope, connection, onStall);
     this.startNanos = services.host().loop().nanoTime();
   }

@@ -13,6 +13,7 @@ import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,6 +21,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every write that a device has accepted is delivered, or is in its account. */
 class FleetAccountTest {
@@ -201,6 +204,33 @@ class FleetAccountTest {
         });
 
     awaitEntries("no_flow Reading 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAReadingThatARestoredHubHasLost_whenNoFlowSendsItAgain_thenItIsWithheld(
+      boolean isFlowEndedFirst) {
+    String narrowed = YAML.replace(READING_FLOW, "direction: down, filter: site = x");
+    create(north, "Reading", "{'site':'north','value':1}");
+    settle();
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    create(north, "Reading", "{'site':'north','value':2}");
+    settle();
+    if (isFlowEndedFirst) {
+      SimulatedFleet.apply(hub, narrowed);
+      awaitEntries();
+    }
+
+    offline(
+        () -> {
+          hub.kill();
+          hub.disk().restore(copy);
+          hub.start();
+          SimulatedFleet.apply(hub, narrowed);
+        });
+
+    awaitEntries("no_flow Reading 1");
+    assertThat(count(hub, "Reading")).isOne();
   }
 
   @Test

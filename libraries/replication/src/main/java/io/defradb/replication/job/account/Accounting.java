@@ -3,14 +3,17 @@ package io.defradb.replication.job.account;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.DeliveryProgress;
+import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.DeliveryMarks;
 import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -29,6 +32,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -249,6 +253,49 @@ public final class Accounting implements DeliveryProgress {
           }
         });
     withheld.invalidate();
+  }
+
+  /** Returns a test for the own heads that only an earlier filter has delivered. */
+  public Predicate<LogEntry> deliveredEarlier(Transaction transaction) {
+    Map<String, WithheldRule> rules = new HashMap<>();
+    outbound(transaction).rules().forEach(rule -> rules.put(rule.collection.collectionId(), rule));
+    return entry -> {
+      DocId docId = entry.docId();
+      WithheldRule rule =
+          OwnCommits.isOwn(entry) ? rules.get(LoggedCollection.id(transaction, entry)) : null;
+      return rule != null
+          && docId != null
+          && rule.wasDelivered(docId, entry.seq())
+          && transaction.commits().compositeHeads(docId).orElse(List.of()).contains(entry.cid());
+    };
+  }
+
+  /** Stores that a destination lacks commits that it, or another one, had acknowledged. */
+  public synchronized void revoke(List<Cid> commits) {
+    Set<String> changed = new HashSet<>();
+    ConflictRetry.OWN.commit(
+        database,
+        transaction -> {
+          LocalState local = transaction.local();
+          for (Cid commit : commits) {
+            LogEntry entry = transaction.commits().entry(commit).orElse(null);
+            if (entry != null && entry.docId() != null && OwnCommits.isOwn(entry)) {
+              String id = LoggedCollection.id(transaction, entry);
+              DeliveryMarks old = DeliveryMarks.read(local, id);
+              DeliveryMarks next = old.before(entry.seq());
+              boolean isConfirmed =
+                  DeliveryMarks.confirmedSeq(local, id, entry.docId()) >= entry.seq();
+              if (isConfirmed) {
+                DeliveryMarks.confirm(local, id, entry.docId(), 0);
+              }
+              if (isConfirmed || !next.delivered().equals(old.delivered())) {
+                next.write(local, id);
+                changed.add(id);
+              }
+            }
+          }
+        });
+    changed.forEach(withheld::forget);
   }
 
   /** Stores what a replicator has delivered. Call it before its filters or collections change. */

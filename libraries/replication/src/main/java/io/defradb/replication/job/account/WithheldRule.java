@@ -122,6 +122,11 @@ final class WithheldRule {
             : sharedSeq > 0 ? Reason.LEFT_FILTER : Reason.OUTSIDE_FILTER);
   }
 
+  /** Returns whether a commit is not sent now, and counts as delivered by an earlier filter. */
+  boolean wasDelivered(DocId docId, long seq) {
+    return isRestrictive() && seq > scope.lastSharedSeq(docId) && isDelivered(docId, seq);
+  }
+
   /** Returns whether a commit outside the filter may still go with its document's last push. */
   boolean isUndecided(LogEntry entry, DocId docId) {
     return syncBacklog != null && syncBacklog.isQueued(collection, docId, entry.seq());

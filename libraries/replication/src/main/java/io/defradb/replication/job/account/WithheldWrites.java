@@ -63,6 +63,11 @@ final class WithheldWrites {
     }
   }
 
+  /** Lets the next update count a collection again. */
+  void forget(String collectionId) {
+    tallies.remove(collectionId);
+  }
+
   /** Returns the tally of the last update; empty if the collection is sent completely. */
   Optional<WithheldTally> find(String collectionId) {
     return Optional.ofNullable(tallies.get(collectionId));
