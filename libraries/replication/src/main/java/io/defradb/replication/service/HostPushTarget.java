@@ -11,6 +11,7 @@ import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.replication.job.antientropy.HeadExchange;
 import io.defradb.replication.job.replicator.PushTarget;
+import io.defradb.replication.job.restore.CommitRecovery;
 import io.defradb.replication.protocol.batch.BatchSender;
 import io.defradb.replication.protocol.docsync.PeerHeads;
 import io.defradb.replication.protocol.headexchange.UnappliedDocuments;
@@ -27,8 +28,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
-/** Pushes commits to the peers of replicators and to subscribers. */
+/**
+ * Pushes commits to the peers of replicators and to subscribers.
+ *
+ * @param runStarts completes when the pushes of this run may begin, see {@link
+ *     CommitRecovery#awaitStart}
+ */
 record HostPushTarget(
     Host host,
     PushLogSender sender,
@@ -40,7 +47,8 @@ record HostPushTarget(
     UnappliedDocuments unapplied,
     Views views,
     BatchSender batches,
-    FlowPacer pacer)
+    FlowPacer pacer,
+    Function<PeerId, CompletionStage<?>> runStarts)
     implements PushTarget {
   @Override
   public CompletionStage<?> connect(PeerId peer) {
@@ -109,7 +117,9 @@ record HostPushTarget(
 
   @Override
   public CompletionStage<Void> awaitIdentified(PeerId peer) {
-    return subDags.awaitIdentified(peer);
+    return subDags
+        .awaitIdentified(peer)
+        .thenCompose(known -> runStarts.apply(peer).thenAccept(started -> {}));
   }
 
   @Override

@@ -26,6 +26,7 @@ import io.defradb.replication.protocol.pull.PullServer;
 import io.defradb.replication.protocol.push.PushLogSender;
 import io.defradb.replication.protocol.push.ResumingPushes;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
@@ -64,7 +65,8 @@ final class PushingServices implements AutoCloseable {
             receiving.unapplied,
             transport.views,
             new BatchSender(host, transport.pacer),
-            transport.pacer);
+            transport.pacer,
+            this::awaitStart);
 
     replicators =
         new Replicators(
@@ -126,6 +128,10 @@ final class PushingServices implements AutoCloseable {
             new KeeperReader(retention.keeper(), context.clock()), receiving.returns.fetcher());
     List.of(clones, new PullServer(changes), keeper, erasure.server())
         .forEach(transport.protocols::serve);
+  }
+
+  private CompletionStage<?> awaitStart(PeerId peer) {
+    return recovery.awaitStart(peer);
   }
 
   /** Returns the progress of each replicator, with the problems of its peer's identity. */

@@ -63,6 +63,9 @@ public final class CommitRecovery implements ConnectionListener {
   /** Number of pushed log entries after which the position advances at the next poll. */
   private static final int POSITION_ENTRIES = 64;
 
+  /** Longest time for which pushes wait for the end of a target's log. */
+  private static final Duration START_LIMIT = Duration.ofSeconds(3);
+
   private final Database database;
   private final Host host;
   private final Replicators replicators;
@@ -116,6 +119,21 @@ public final class CommitRecovery implements ConnectionListener {
     }
   }
 
+  /**
+   * Completes when this run knows where it begins in a connected target's log, or after a few
+   * seconds. The target lists all pushes that reach it earlier back to this node.
+   */
+  public CompletionStage<?> awaitStart(PeerId peer) {
+    if (!host.isConnected(peer) || !replicators.peers().contains(peer)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    CompletableFuture<Boolean> started = target(peer).started;
+    if (!started.isDone()) {
+      host.loop().schedule(START_LIMIT, () -> started.complete(true));
+    }
+    return started;
+  }
+
   @Override
   public void identified(Connection connection, Set<String> protocols) {
     resume(connection.remotePeer());
@@ -144,6 +162,7 @@ public final class CommitRecovery implements ConnectionListener {
     private final PeerId peer;
     private final SignedHeads.Search search;
     private final Task task;
+    private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
     /**
      * Whether this node has everything that the peer has from it. This lasts until the node stops.
@@ -263,6 +282,7 @@ public final class CommitRecovery implements ConnectionListener {
 
     private CompletionStage<Boolean> readPages(Bytes end) {
       firstEnd = end;
+      started.complete(true);
       if (newest == null) {
         newest = newestPosition();
       }
@@ -307,6 +327,7 @@ public final class CommitRecovery implements ConnectionListener {
 
     private CompletionStage<Outcome> searchHeads() {
       isSearched = true;
+      started.complete(true);
       return search
           .next()
           .thenComposeAsync(own -> commitReturn.fetch(peer, own), workers)
