@@ -24,7 +24,7 @@ function replicatorView({ Info, CollectionIDs, DocIDs, Filter, Trusted }, status
     ['pushes', [...names, DocIDs && counted(DocIDs.length, 'single document')].filter(Boolean).join(', ')],
     ['address', element('code', {}, Info.Addrs.join(' '))],
     Filter && ['filter', element('code', {}, JSON.stringify(Filter))],
-    status && ['progress', `${count(status.AcknowledgedSeq)} of ${count(status.LastSeq)} acknowledged, ${counted(status.OwedDocuments, 'document')} pending, ${count(status.RefusedDocuments)} rejected`],
+    status && ['progress', `${count(status.AcknowledgedSeq)} of ${count(status.LastSeq)} acknowledged, ${counted(status.Pending, 'document')} pending, ${count(status.RefusedDocuments)} rejected`],
     status?.LastSuccess && ['last success', moment(status.LastSuccess)],
   ];
   const problems = (status?.Problems ?? []).map((problem) => [problem.Cause, problem.Collection, problem.DocID, problem.Field, problem.Detail].filter(Boolean).join(' · '));
