@@ -159,8 +159,8 @@ function rowsOf(member, fleet) {
   cells[0].title = member.peerId;
   return [
     element('tr', { class: 'member' }, ...cells),
-    ...problems(member).map((problem) => element('tr', {}, element('td', { class: 'problem', colspan: COLUMNS.length }, text(problem)))),
-    ...notes(member).map((note) => element('tr', {}, element('td', { class: 'remark faint', colspan: COLUMNS.length }, text(note)))),
+    ...problems(member).map((problem) => element('tr', {}, element('td', { class: 'problem', colspan: COLUMNS.length }, problem))),
+    ...notes(member).map((note) => element('tr', {}, element('td', { class: 'remark faint', colspan: COLUMNS.length }, note))),
   ];
 }
 
