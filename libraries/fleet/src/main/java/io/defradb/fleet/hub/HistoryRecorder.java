@@ -49,14 +49,6 @@ public final class HistoryRecorder {
     records.onChange(queue);
   }
 
-  /** Returns whether a peer of which a hub has a history is no longer a member. */
-  public static boolean hasLeft(FleetState state, Registry registry, PeerId peer) {
-    return state.isRevoked(peer)
-        || !(state.isHub(peer)
-            || registry.find(peer).isPresent()
-            || state.listed(peer).isPresent());
-  }
-
   /** Returns the last entry of this hub's log whose document a member can have got from it. */
   public long leftSeq(PeerId peer) {
     return leftSeqs.getOrDefault(peer, Long.MAX_VALUE);
@@ -140,7 +132,7 @@ public final class HistoryRecorder {
   private void recordDepartures(
       FleetState state, @Nullable FleetState last, boolean isRevokedHere) {
     Set<PeerId> returned = new TreeSet<>();
-    leftSeqs.keySet().stream().filter(it -> !hasLeft(state, registry, it)).forEach(returned::add);
+    leftSeqs.keySet().stream().filter(it -> !registry.hasLeft(state, it)).forEach(returned::add);
     Map<PeerId, Long> left = new TreeMap<>();
     List<MemberHistory> closed = new ArrayList<>();
     long seq = store.database().read(transaction -> transaction.log().newestSeq());
@@ -160,7 +152,7 @@ public final class HistoryRecorder {
     }
     if (last != null) {
       for (ListedPeer peer : last.description().orElseThrow().peers()) {
-        if (hasLeft(state, registry, peer.id())) {
+        if (registry.hasLeft(state, peer.id())) {
           left.put(peer.id(), seq);
           registry
               .history(peer.id())

@@ -5,6 +5,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.signed.Certificate;
 import io.defradb.fleet.signed.Member;
+import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.FleetStore;
 import io.defradb.libp2p.peer.PeerId;
 import java.time.Instant;
@@ -89,6 +90,12 @@ public final class Registry {
 
   public Optional<MemberHistory> history(PeerId peer) {
     return Optional.ofNullable(histories.get(peer));
+  }
+
+  /** Returns whether a peer of which a hub has a history is no longer a member. */
+  public boolean hasLeft(FleetState state, PeerId peer) {
+    return state.isRevoked(peer)
+        || !(state.isHub(peer) || find(peer).isPresent() || state.listed(peer).isPresent());
   }
 
   public Collection<MemberHistory> histories() {

@@ -5,6 +5,8 @@ import io.defradb.db.erasure.OrderTraces;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Flow;
+import io.defradb.fleet.hub.HistoryRecorder;
+import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
@@ -30,6 +32,8 @@ import java.util.TreeSet;
 public final class FleetSharing implements Sharing, FlowSettings, Members {
   private final FleetRecords records;
   private final MemberDirectory directory;
+  private final Registry registry;
+  private final HistoryRecorder histories;
   private final PeerRules rules;
   private volatile boolean isJoining;
 
@@ -50,8 +54,14 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
     }
   }
 
-  public FleetSharing(FleetRecords records, MemberDirectory directory) {
+  public FleetSharing(
+      FleetRecords records,
+      MemberDirectory directory,
+      Registry registry,
+      HistoryRecorder histories) {
     this.records = records;
+    this.registry = registry;
+    this.histories = histories;
     this.directory = directory;
     this.rules = new FleetRules(this, new FleetAdmission(this, records, directory), this, this);
   }
@@ -168,7 +178,8 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
     Set<String> holders = new TreeSet<>(neighbours);
     var past = new PastMatches(transaction, scopes, traces);
     if (state != null && state.isHub()) {
-      holders.addAll(directory.possibleHolders(state, past));
+      histories.record();
+      holders.addAll(new PossibleHolders(state, registry, histories, past).find());
     } else if (state != null) {
       holders.removeIf(id -> !mayRead(state, PeerId.parse(id), past));
     }

@@ -2,7 +2,6 @@ package io.defradb.fleet.rights;
 
 import io.defradb.cache.LruMap;
 import io.defradb.fleet.hub.Grant;
-import io.defradb.fleet.hub.HistoryRecorder;
 import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Registry;
@@ -14,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -26,14 +24,12 @@ public final class MemberDirectory {
   private static final int NEIGHBOURS_MAX = 4096;
 
   private final Registry registry;
-  private final HistoryRecorder recorder;
   private final Map<PeerId, Member> neighbours = new LruMap<>(NEIGHBOURS_MAX);
 
   /** The neighbours by DID. Guarded by {@code neighbours}. */
   private final Map<String, Member> signers = new LruMap<>(NEIGHBOURS_MAX);
 
-  public MemberDirectory(Registry registry, HistoryRecorder recorder) {
-    this.recorder = recorder;
+  public MemberDirectory(Registry registry) {
     this.registry = registry;
   }
 
@@ -86,7 +82,7 @@ public final class MemberDirectory {
 
   /** Returns whether one of {@link #all} members is revoked, or no longer listed. */
   boolean hasLeft(FleetState state, PeerId peer) {
-    return HistoryRecorder.hasLeft(state, registry, peer);
+    return registry.hasLeft(state, peer);
   }
 
   /** Returns whether this hub knows a peer as a hub that was revoked with its commits kept. */
@@ -108,12 +104,6 @@ public final class MemberDirectory {
         .map(Grant::filter)
         .distinct()
         .toList();
-  }
-
-  /** On a hub, returns the IDs of the members that may have had documents. Uses the store. */
-  Set<String> possibleHolders(FleetState state, PastMatches past) {
-    recorder.record();
-    return new PossibleHolders(state, registry, recorder, past).find();
   }
 
   /** Returns a device that has shown its certificate since this node's start, even if revoked. */

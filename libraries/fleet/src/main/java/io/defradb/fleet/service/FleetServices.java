@@ -72,8 +72,8 @@ public final class FleetServices implements AutoCloseable {
     records = new FleetRecords(store, node.peerKey());
     registry = new Registry(store);
     histories = new HistoryRecorder(records, registry, store);
-    directory = new MemberDirectory(registry, histories);
-    sharing = new FleetSharing(records, directory);
+    directory = new MemberDirectory(registry);
+    sharing = new FleetSharing(records, directory, registry, histories);
   }
 
   /** Returns the rules that apply to peers now. */
