@@ -46,6 +46,9 @@ public record Membership(
     ClonedPeers clones,
     Sessions sessions,
     RejectedDevices rejected) {
+  /** Reports are not trusted, so a number that is further ahead is ignored. */
+  private static final long LOST_DESCRIPTIONS_MAX = 1_000;
+
   static final String REVOKED = "the member has been revoked";
 
   public Assignments assignments() {
@@ -87,6 +90,46 @@ public record Membership(
         .filter(time -> reported == null || time.isAfter(reported.time()))
         .map(time -> RegisteredDevice.Contact.after(reported, name(), time, null))
         .or(() -> Optional.ofNullable(reported));
+  }
+
+  /**
+   * Returns whether a member follows a description that this hub lacks. That lasts if its signer
+   * was revoked before this hub had it.
+   */
+  public boolean hasOtherDescription(FleetState state, PeerId peer) {
+    return reportedDescription(state, peer) > state.descriptionNumber()
+        || sessions
+            .newest(peer)
+            .filter(it -> it.hasNewerDescriptionThan(Inventory.of(state)))
+            .isPresent();
+  }
+
+  /** Returns the highest number of a description that this hub or one of its devices follows. */
+  public long highestDescriptionNumber(FleetState state) {
+    long own = state.descriptionNumber();
+    return registry.all().stream()
+        .map(device -> device.member().peer())
+        .filter(peer -> !state.isRevoked(peer))
+        .mapToLong(peer -> reportedDescription(state, peer))
+        .filter(number -> number <= own + LOST_DESCRIPTIONS_MAX)
+        .reduce(own, Math::max);
+  }
+
+  private long reportedDescription(FleetState state, PeerId peer) {
+    return contact(state, peer)
+        .map(RegisteredDevice.Contact::report)
+        .map(MemberReport::description)
+        .orElse(0L);
+  }
+
+  /** Returns whether another hub's record has replaced the last report of a connected member. */
+  public boolean isReportReplaced(FleetState state, PeerId peer) {
+    MemberReport stored = contact(state, peer).map(RegisteredDevice.Contact::report).orElse(null);
+    return sessions
+        .newest(peer)
+        .map(session -> session.reported)
+        .filter(own -> !own.equals(stored))
+        .isPresent();
   }
 
   /** Returns the IDs of the entries of a member's account that operators have acknowledged. */

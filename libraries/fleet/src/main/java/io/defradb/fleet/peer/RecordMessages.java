@@ -1,5 +1,6 @@
 package io.defradb.fleet.peer;
 
+import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.RegisteredDevice;
@@ -53,7 +54,11 @@ record RecordMessages(Membership membership) {
     Inventory own = Inventory.of(state);
     session.received(
         remote, areHubs(state, session) ? request.number("v") : 0, membership.clock().instant());
-    membership.recordContact(session.peer(), request.optional("report", ReportCodec::decode));
+    MemberReport report = request.optional("report", ReportCodec::decode);
+    membership.recordContact(session.peer(), report);
+    if (report != null) {
+      session.reported = report;
+    }
     Signed<Description> description = state.signedDescription();
     var batch =
         new RecordBatch(

@@ -34,6 +34,10 @@ final class Session {
   private long pulledVersion;
   private @Nullable MemberReport unsent;
   private boolean wantsReport;
+
+  /** The last report that the peer has sent on this connection. */
+  volatile @Nullable MemberReport reported;
+
   private long requestsBegun;
   private long requestsNeeded;
   private long lastSuccessful;
@@ -121,6 +125,10 @@ final class Session {
         || !own.equals(told)
         || version > toldVersion
         || remoteVersion > pulledVersion;
+  }
+
+  synchronized boolean hasNewerDescriptionThan(Inventory own) {
+    return remote.hasNewerDescriptionThan(own);
   }
 
   private boolean pulls(Inventory own) {

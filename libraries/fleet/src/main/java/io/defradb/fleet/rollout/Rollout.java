@@ -75,6 +75,15 @@ public record Rollout(Database database, boolean movesDocuments) {
    * @throws DefraException if the file is invalid, would lose data, or does not fit this database
    */
   public Prepared prepare(String yaml, @Nullable Description current, Principal caller) {
+    return prepare(yaml, current, current == null ? 1 : current.number() + 1, caller);
+  }
+
+  /**
+   * Prepares a description like {@link #prepare(String, Description, Principal)}, with a given
+   * number.
+   */
+  public Prepared prepare(
+      String yaml, @Nullable Description current, long number, Principal caller) {
     FleetFile file = FleetFile.parse(yaml);
     String name = file.layout().name();
     if (current != null && !current.name().equals(name)) {
@@ -114,7 +123,7 @@ public record Rollout(Database database, boolean movesDocuments) {
       if (current != null && steps.isEmpty()) {
         return new Prepared(new Plan(name, current.number(), steps, List.of(), warnings), current);
       }
-      long number = current == null ? 1 : current.number() + 1;
+
       Description next = Description.decode(new Description(number, layout, after).encode());
       tryOnNewMember(next);
       steps.addAll(install(database, transaction, next, caller).notes());

@@ -52,12 +52,12 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
   private Rollout.Prepared prepare(String yaml, Principal caller) {
     member.node.requireLastingKeys();
     FleetState state = member.isActive() ? requireHub() : null;
-    Rollout.Prepared prepared =
-        member.rollout.prepare(
-            yaml, state == null ? null : state.description().orElseThrow(), caller);
     if (state == null) {
-      return prepared;
+      return member.rollout.prepare(yaml, null, caller);
     }
+    long number = member.membership.highestDescriptionNumber(state) + 1;
+    Rollout.Prepared prepared =
+        member.rollout.prepare(yaml, state.description().orElseThrow(), number, caller);
     Displacements.requireHubs(state.charter(), prepared.next());
     return new Rollout.Prepared(
         prepared.plan().with(strandings(state).ofDescription(prepared.next())), prepared.next());

@@ -12,9 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * On a hub, asks a connected member again if its stored report is older than its connection. Hubs
- * order reports by a count, so another hub's older report can replace the new one at a hub that was
- * restored or cut off. Not thread-safe.
+ * On a hub, asks a connected member again if its stored report is older than its connection, or is
+ * not the last that it has sent. Hubs order reports by a count, so another hub's older report can
+ * replace the new one at a hub that was restored or cut off, or when the member switches hubs. Not
+ * thread-safe.
  */
 final class ReportRefresh {
   /** The time in which a member reports by itself. */
@@ -38,7 +39,9 @@ final class ReportRefresh {
       Instant since = membership.presence(peer).map(Presence::since).orElse(settled);
       Instant reported =
           membership.contact(state, peer).map(RegisteredDevice.Contact::reported).orElse(since);
-      if (since.isBefore(settled) && reported.getEpochSecond() < since.getEpochSecond()) {
+      if (since.isBefore(settled)
+          && (reported.getEpochSecond() < since.getEpochSecond()
+              || membership.isReportReplaced(state, peer))) {
         outdated.put(peer, reported);
         if (!reported.equals(asked.get(peer))) {
           exchange.requestReport(peer);

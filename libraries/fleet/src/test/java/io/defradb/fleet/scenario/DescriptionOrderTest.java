@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -153,5 +155,30 @@ class DescriptionOrderTest {
 
     fleet.await("the other hub has it", () -> isInForce(hub, file("", "")));
     assertThat(report(hub).notes()).isEmpty();
+  }
+
+  @Test
+  void givenADescriptionThatOnlyADeviceGotFromADeadHub_thenTheStatusSaysSoAndTheNextFileWins() {
+    SimulatedMember dead = fleet.joinHub("hub-b");
+    SimulatedMember pump = fleet.join("pump", "", Map.of());
+    hub.kill();
+    apply(dead, file("unit: String", PRICES));
+    apply(dead, file("unit: String note: String", PRICES));
+    fleet.await("the device has them", () -> report(pump).description() == 3);
+    dead.kill();
+    pump.kill();
+    hub.start();
+    hub.fleet().revoke("hub-b", true, Confirmation.GIVEN);
+    pump.start();
+    fleet.run(Duration.ofSeconds(30));
+
+    assertThat(find(hub, "pump").orElseThrow().findings())
+        .singleElement()
+        .asString()
+        .contains("a description that this hub lacks");
+
+    assertThat(apply(hub, file("unit: String note: String", "")).number()).isEqualTo(4);
+    fleet.awaitState(hub, "pump", MemberStatus.State.OK);
+    assertThat(report(pump).description()).isEqualTo(4);
   }
 }

@@ -80,7 +80,13 @@ class LaggingHubTest {
     lagging.stop();
     preferred.start();
 
-    fleet.await("it knows of the move", () -> shown(device, "site").equals(List.of("south")));
+    fleet
+        .network
+        .schedule()
+        .runUntil(() -> device.host().isConnected(preferred.id()), Duration.ofMinutes(5));
+    fleet.run(Duration.ofSeconds(3)); // less than the time until the device checks itself
+
+    assertThat(shown(device, "site")).containsExactly("south");
   }
 
   @Test
