@@ -1,0 +1,155 @@
+package io.defradb.simulation;
+
+import io.defradb.simulation.fault.DeadHubs;
+import io.defradb.simulation.fault.FullDisks;
+import io.defradb.simulation.fault.Kills;
+import io.defradb.simulation.fault.Partitions;
+import io.defradb.simulation.fault.PowerCuts;
+import io.defradb.simulation.fault.Reinstallations;
+import io.defradb.simulation.fault.RepeatedCommits;
+import io.defradb.simulation.fault.Restores;
+import io.defradb.simulation.fault.Revocations;
+import io.defradb.simulation.fault.SlowLinks;
+import io.defradb.simulation.feature.Counters;
+import io.defradb.simulation.feature.Cuts;
+import io.defradb.simulation.feature.Deletes;
+import io.defradb.simulation.feature.Erasures;
+import io.defradb.simulation.feature.Evictions;
+import io.defradb.simulation.feature.Feature;
+import io.defradb.simulation.feature.Fetches;
+import io.defradb.simulation.feature.Filters;
+import io.defradb.simulation.feature.ForgettingHubs;
+import io.defradb.simulation.feature.Joins;
+import io.defradb.simulation.feature.Keys;
+import io.defradb.simulation.feature.Moves;
+import io.defradb.simulation.feature.NarrowerFlows;
+import io.defradb.simulation.feature.NewFields;
+import io.defradb.simulation.feature.NewKey;
+import io.defradb.simulation.feature.NewLabels;
+import io.defradb.simulation.feature.ProtectedDocuments;
+import io.defradb.simulation.feature.ProtectedFields;
+import io.defradb.simulation.feature.SeveralHubs;
+import io.defradb.simulation.feature.Sink;
+import io.defradb.simulation.feature.Source;
+import io.defradb.simulation.feature.StrayWrites;
+import io.defradb.simulation.feature.UsedDocuments;
+import io.defradb.simulation.feature.WithoutFleet;
+import io.defradb.simulation.feature.Writes;
+import io.defradb.simulation.world.Dice;
+import io.defradb.simulation.world.World;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/** Lists the features and faults of the simulation, in the order in which they change the setup. */
+enum Catalog {
+  WITHOUT_FLEET(WithoutFleet::new, 20, 1),
+  SOURCE(Source::new, 50, 0),
+  FORGETTING_HUBS(ForgettingHubs::new, 25, 0),
+  WRITES(Writes::new, 100, 10),
+  KEYS(Keys::new, 50, 4),
+  NEW_KEY(NewKey::new, 30, 3),
+  USED_DOCUMENTS(UsedDocuments::new, 25, 2),
+  COUNTERS(Counters::new, 60, 5),
+  FILTERS(Filters::new, 60, 0),
+  MOVES(Moves::new, 50, 2),
+  STRAY_WRITES(StrayWrites::new, 45, 1),
+  DELETES(Deletes::new, 40, 1),
+  PROTECTED_DOCUMENTS(ProtectedDocuments::new, 25, 3),
+  PROTECTED_FIELDS(ProtectedFields::new, 25, 2),
+  SEVERAL_HUBS(SeveralHubs::new, 60, 0),
+  JOINS(Joins::new, 40, 1),
+  NEW_FIELDS(NewFields::new, 40, 1),
+  NARROWER_FLOWS(NarrowerFlows::new, 30, 1),
+  EVICTIONS(Evictions::new, 45, 0),
+  CUTS(Cuts::new, 45, 0),
+  FETCHES(Fetches::new, 50, 2),
+  ERASURES(Erasures::new, 40, 1),
+
+  SINK(Sink::new, 30, 2),
+
+  KILLS(Kills::new, 60, 2),
+  PARTITIONS(Partitions::new, 70, 3),
+  SLOW_LINKS(SlowLinks::new, 40, 1),
+  FULL_DISKS(FullDisks::new, 30, 1),
+  REPEATED_COMMITS(RepeatedCommits::new, 30, 2),
+  POWER_CUTS(PowerCuts::new, 45, 2),
+  RESTORES(Restores::new, 45, 3),
+  DEAD_HUBS(DeadHubs::new, 45, 2),
+  REVOCATIONS(Revocations::new, 30, 1),
+  REINSTALLATIONS(Reinstallations::new, 30, 1),
+  NEW_LABELS(NewLabels::new, 30, 1);
+
+  /** The share of the seeds that choose the feature. */
+  private final int percent;
+
+  /** The relative frequency of its actions. */
+  final int weight;
+
+  final BiFunction<World, Dice, Feature> factory;
+
+  Catalog(BiFunction<World, Dice, Feature> factory, int percent, int weight) {
+    this.factory = factory;
+    this.percent = percent;
+    this.weight = weight;
+  }
+
+  /** Returns the features of a seed. Each is chosen independently, unless it does not fit. */
+  static Set<Catalog> of(long seed) {
+    Set<Catalog> chosen = EnumSet.allOf(Catalog.class);
+    chosen.removeIf(each -> new Dice(seed, "use " + each).below(100) >= each.percent);
+    return fitting(chosen);
+  }
+
+  /** Returns the features that can run together. */
+  static Set<Catalog> fitting(Set<Catalog> features) {
+    Set<Catalog> fitting = EnumSet.noneOf(Catalog.class);
+    features.stream().sorted().filter(each -> each.fits(fitting)).forEachOrdered(fitting::add);
+    return fitting;
+  }
+
+  private boolean fits(Set<Catalog> earlier) {
+    boolean isFleet = !earlier.contains(WITHOUT_FLEET);
+    // A hub that has cut a document cannot send it to a node that lacks its beginning.
+    boolean hasHistories = !earlier.contains(FORGETTING_HUBS);
+    return switch (this) {
+      case NEW_KEY,
+          USED_DOCUMENTS,
+          FILTERS,
+          STRAY_WRITES,
+          PROTECTED_DOCUMENTS,
+          PROTECTED_FIELDS,
+          SEVERAL_HUBS,
+          NEW_FIELDS,
+          REVOCATIONS ->
+          isFleet;
+      case FORGETTING_HUBS -> earlier.contains(SOURCE);
+      case MOVES -> hasHistories || !earlier.contains(FILTERS);
+      case EVICTIONS, RESTORES -> hasHistories;
+      case DEAD_HUBS -> earlier.contains(SEVERAL_HUBS) && hasHistories;
+      case JOINS, NARROWER_FLOWS, REINSTALLATIONS, NEW_LABELS -> isFleet && hasHistories;
+      default -> true;
+    };
+  }
+
+  /** Parses a list such as {@code writes,dead_hubs}. */
+  static Set<Catalog> parse(String names) {
+    Set<Catalog> features = EnumSet.noneOf(Catalog.class);
+    Arrays.stream(names.split(","))
+        .filter(name -> !name.isBlank())
+        .forEach(name -> features.add(valueOf(name.strip().toUpperCase(Locale.ROOT))));
+    return features;
+  }
+
+  static String format(Set<Catalog> features) {
+    return features.stream().map(Catalog::toString).collect(Collectors.joining(","));
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}

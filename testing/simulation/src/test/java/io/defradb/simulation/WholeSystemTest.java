@@ -1,0 +1,109 @@
+package io.defradb.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.testing.SeedRange;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Runs the {@link Simulation}. The trace of each failed run is written to {@code target/traces}.
+ * These system properties select the runs, in addition to those of {@link SeedRange}:
+ *
+ * <ul>
+ *   <li>{@code system.minutes} runs consecutive seeds for that time;
+ *   <li>{@code system.features} replaces the features of each seed;
+ *   <li>{@code system.without} removes some of them;
+ *   <li>{@code system.shrink=true} removes the features that a failure does not need;
+ *   <li>{@code system.patience} is the number of simulated seconds in which a world must settle.
+ * </ul>
+ */
+@Tag("slow")
+class WholeSystemTest {
+  private static final int DEFAULT_SEEDS = 50;
+  private static final SeedRange SEEDS = SeedRange.of("system", 1, DEFAULT_SEEDS);
+  private static final Path TRACES = Path.of("target", "traces");
+
+  @Test
+  @Tag("seeded")
+  void givenAnyFeaturesAndFaults_whenAllIsQuiet_thenTheDataConvergeAndTheStatusNeverLied()
+      throws IOException {
+    var meetings = new Meetings();
+    List<String> failures = new ArrayList<>();
+    for (int seed : (Iterable<Integer>) seeds()::iterator) {
+      Simulation.Result result = Simulation.run(seed, features(seed));
+      meetings.add(result.effective());
+      if (result.failure() != null) {
+        failures.add(
+            report(Boolean.getBoolean("system.shrink") ? Simulation.shrink(result) : result));
+      }
+    }
+    System.out.println(meetings);
+    assertThat(failures).isEmpty();
+    if (meetings.runs() >= DEFAULT_SEEDS
+        && System.getProperty("system.features") == null
+        && omitted().isEmpty()) {
+      assertThat(meetings.unseen()).as("features without any effect").isEmpty();
+    }
+  }
+
+  private static IntStream seeds() {
+    String minutes = System.getProperty("system.minutes");
+    if (minutes == null) {
+      return SEEDS.stream();
+    }
+    long end = System.nanoTime() + (long) (Double.parseDouble(minutes) * 60e9);
+    return IntStream.iterate(SEEDS.first(), seed -> System.nanoTime() - end < 0, seed -> seed + 1);
+  }
+
+  private static Set<Catalog> features(long seed) {
+    String given = System.getProperty("system.features");
+    Set<Catalog> features = given == null ? Catalog.of(seed) : Catalog.parse(given);
+    features.removeAll(omitted());
+    return Catalog.fitting(features);
+  }
+
+  private static Set<Catalog> omitted() {
+    return Catalog.parse(System.getProperty("system.without", ""));
+  }
+
+  /** Writes the trace of a failed run, and returns the failure with the way to repeat it. */
+  private static String report(Simulation.Result failed) throws IOException {
+    Path file = Files.createDirectories(TRACES).resolve(failed.seed() + ".txt");
+    String summary =
+        "-Dsystem.seed=%d -Dsystem.features=%s%n  %s"
+            .formatted(
+                failed.seed(), Catalog.format(failed.features()), failed.failure().getMessage());
+    try (var out = new PrintWriter(Files.newBufferedWriter(file))) {
+      out.println(summary + "\n" + failed.trace());
+      failed.failure().printStackTrace(out);
+    }
+    System.out.println(summary);
+    return summary + "\n  The trace is in " + file.toAbsolutePath();
+  }
+
+  @Test
+  void givenASeed_whenRunAgain_thenTheSameHappens() {
+    assertThat(Simulation.run(7, Catalog.of(7)).trace())
+        .isEqualTo(Simulation.run(7, Catalog.of(7)).trace());
+  }
+
+  @Test
+  void givenADeviceThatSwitchesHubs_whenItsOlderReportWinsAmongTheHubs_thenTheyAskForANewReport() {
+    Simulation.Result result =
+        Simulation.run(
+            53,
+            Catalog.parse(
+                "writes,filters,moves,stray_writes,protected_documents,protected_fields,several_hubs,narrower_flows,fetches,sink,kills,partitions,slow_links,full_disks"));
+
+    assertThat(result.failure()).isNull();
+  }
+}

@@ -1,0 +1,22 @@
+package io.defradb.simulation.fault;
+
+import io.defradb.simulation.feature.Feature;
+import io.defradb.simulation.world.Dice;
+import io.defradb.simulation.world.World;
+
+/** Fills the disk of a node for some seconds. */
+public record FullDisks(World world, Dice dice) implements Feature {
+  @Override
+  public void act() {
+    dice.any(world.running())
+        .ifPresent(
+            member -> {
+              world.trace.note("the disk of %s is full", member);
+              member.node.disk().setFull(true);
+              world.repairAfter(
+                  dice.upToSeconds(5),
+                  "the disk of " + member + " has space",
+                  () -> member.node.disk().setFull(false));
+            });
+  }
+}

@@ -1,0 +1,121 @@
+package io.defradb.simulation.feature;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.erasure.ErasureStatus;
+import io.defradb.document.DocId;
+import io.defradb.simulation.judge.Verdict;
+import io.defradb.simulation.world.Copy;
+import io.defradb.simulation.world.Dice;
+import io.defradb.simulation.world.Ledger;
+import io.defradb.simulation.world.Member;
+import io.defradb.simulation.world.Type;
+import io.defradb.simulation.world.World;
+import io.defradb.simulation.world.Write;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Erases documents. No active member may keep them, and the status of an order must name the
+ * revoked members that had them, and none that cannot have had them.
+ */
+public final class Erasures implements Feature {
+  private final World world;
+  private final Dice dice;
+  private final List<Order> orders = new ArrayList<>();
+
+  private record Order(Member issuer, Duration time, String id, DocId docId) {}
+
+  public Erasures(World world, Dice dice) {
+    this.world = world;
+    this.dice = dice;
+  }
+
+  @Override
+  public void act() {
+    Member issuer =
+        dice.any(world.setup.isFleet ? world.runningHubs() : world.running()).orElse(null);
+    if (issuer != null) {
+      dice.any(issuer.copies().values().stream().filter(copy -> copy.type().isShared))
+          .ifPresent(copy -> world.operator.attempt("erasing", () -> erase(issuer, copy)));
+    }
+  }
+
+  private void erase(Member issuer, Copy copy) {
+    ErasureStatus status =
+        issuer
+            .node
+            .erasures()
+            .order(copy.type().name, List.of(copy.docId().text()), Principal.NODE, true);
+    world.ledger.addErasure(issuer, copy.docId());
+    orders.add(new Order(issuer, world.now(), status.order().id(), copy.docId()));
+    world.trace.note("%s erases %s", issuer, copy);
+  }
+
+  @Override
+  public void judge(Verdict verdict) {
+    for (Order order : orders) {
+      boolean hasSurvived =
+          !order.issuer.hasLost(order.time)
+              || world.active().anyMatch(member -> status(member, order).isPresent());
+      if (hasSurvived) {
+        world.active().forEach(member -> checkIsGone(member, order, verdict));
+        world.hubs().forEach(hub -> checkStatus(hub, order, verdict));
+      }
+    }
+  }
+
+  private static Optional<ErasureStatus> status(Member member, Order order) {
+    return member.node.erasures().list("", Integer.MAX_VALUE).stream()
+        .filter(status -> status.order().id().equals(order.id))
+        .findFirst();
+  }
+
+  private static void checkIsGone(Member member, Order order, Verdict verdict) {
+    if (member.copy(order.docId).isPresent()
+        || member.node.replica().log(0).stream()
+            .anyMatch(it -> it.kind().isDocumentCommit() && order.docId.equals(it.docId()))) {
+      verdict.fail("erased data stay", "%s has %s", member, Ledger.brief(order.docId));
+    }
+  }
+
+  private void checkStatus(Member hub, Order order, Verdict verdict) {
+    ErasureStatus status = status(hub, order).orElse(null);
+    if (status == null) {
+      verdict.fail("an erasure is lost", "%s lacks %s", hub, order);
+      return;
+    }
+    if (status.consumers().containsValue(false)) {
+      verdict.fail("an erasure is never complete", "%s shows %s", hub, status);
+    }
+    for (Member member : world.members().toList()) {
+      boolean isOpen =
+          status.nodes().stream()
+              .filter(node -> node.peerId().equals(member.peerId))
+              .map(ErasureStatus.Node::state)
+              .anyMatch(
+                  it -> it != ErasureStatus.State.CONFIRMED && it != ErasureStatus.State.NO_COPY);
+      if (isOpen && (member.isActive() || !canHaveHad(member, order.docId))) {
+        verdict.fail("an erasure is never complete", "%s waits for %s: %s", hub, member, status);
+      } else if (!isOpen && member.isRunning() && member.copy(order.docId).isPresent()) {
+        verdict.fail("an erasure's status omits a copy", "%s omits %s: %s", hub, member, status);
+      }
+    }
+  }
+
+  /**
+   * Returns false if a member was revoked at the only hub before a document with a DocID that it
+   * cannot create was first written.
+   */
+  private boolean canHaveHad(Member member, DocId docId) {
+    Write first = world.ledger.writes(docId).get(0);
+    Duration revoked = member.revocation().map(Member.Revocation::time).orElse(world.now());
+    return member.hasEverStored(docId)
+        || world.setup.hubs.size() > 1
+        || world.members().anyMatch(hub -> hub.isHub && hub.hasLostDataSince(revoked))
+        || !first.type().key.isEmpty()
+        || !first.values().containsKey(Type.STATE)
+        || revoked.compareTo(first.time()) >= 0;
+  }
+}

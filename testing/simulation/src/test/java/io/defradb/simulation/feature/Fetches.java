@@ -1,0 +1,75 @@
+package io.defradb.simulation.feature;
+
+import io.defradb.document.DocId;
+import io.defradb.replication.Replication;
+import io.defradb.simulation.world.Copy;
+import io.defradb.simulation.world.Dice;
+import io.defradb.simulation.world.Ledger;
+import io.defradb.simulation.world.Member;
+import io.defradb.simulation.world.Type;
+import io.defradb.simulation.world.Violation;
+import io.defradb.simulation.world.World;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Requests documents by DocID and by filter. At the end, every evicted document must return. */
+public record Fetches(World world, Dice dice) implements Feature {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  @Override
+  public void act() {
+    Member device = dice.any(world.devices().filter(Member::isRunning)).orElse(null);
+    dice.any(world.ledger.writes().stream())
+        .filter(write -> device != null && device.knows(write.type(), Type.SITE))
+        .ifPresent(
+            write ->
+                world.operator.attempt(
+                    "the request", () -> request(device, write.type(), write.docId())));
+  }
+
+  private CompletionStage<?> request(Member device, Type type, DocId docId) {
+    Replication replication = device.node.replication();
+    if (dice.oneIn(2)) {
+      world.trace.note("%s requests %s %s", device, type, Ledger.brief(docId));
+      return replication.sync(type.name, List.of(docId.text()), TIMEOUT);
+    }
+    world.trace.note("%s requests %s by a filter", device, type);
+    return replication.syncMatching(type.name, "{}");
+  }
+
+  @Override
+  public void finish() {
+    Member hub = world.hubs().findFirst().orElseThrow();
+    for (Member device : world.devices().toList()) {
+      for (Copy copy : List.copyOf(hub.copies().values())) {
+        // The request for a document whose last state is lost fails once.
+        int attempts = world.ledger.writes(copy.docId()).stream().allMatch(hub::holds) ? 1 : 2;
+        int patience = 10;
+        while (isDue(device, copy)) {
+          Throwable failure =
+              world
+                  .await(request(device, copy.type(), copy.docId()).handle((any, it) -> it))
+                  .join();
+          if (isBusy(failure) && --patience > 0) {
+            world.run(Duration.ofSeconds(1));
+          } else if (--attempts == 0 && isDue(device, copy)) {
+            throw new Violation(
+                "an evicted document does not return", device + " lacks " + copy + ": " + failure);
+          }
+        }
+      }
+    }
+  }
+
+  private boolean isDue(Member device, Copy atHub) {
+    return !atHub.isDeleted()
+        && atHub.type().flow.selects(device.site(), atHub.site())
+        && Evictions.hasEvicted(world, device, atHub.docId());
+  }
+
+  private static boolean isBusy(@Nullable Throwable failure) {
+    return failure != null && failure.getMessage().contains("is still being removed");
+  }
+}

@@ -1,0 +1,64 @@
+package io.defradb.simulation.judge;
+
+import io.defradb.fleet.FleetCheck;
+import io.defradb.replication.CheckReport;
+import io.defradb.simulation.world.Applications;
+import io.defradb.simulation.world.Member;
+import io.defradb.simulation.world.Violation;
+import io.defradb.simulation.world.World;
+import io.defradb.simulation.world.Write;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Runs {@code fleet check} in a settled world. It must report each write that is missing within a
+ * flow, and no document of which everything has arrived.
+ */
+record CheckAgreement(World world, Verdict verdict) {
+  private static final String RULE = "fleet check disagrees with the judge";
+
+  void require() {
+    Member hub = world.hubs().findFirst().orElseThrow();
+    var request = new FleetCheck.Request(List.of(), Map.of(), List.of(), false, 100);
+    FleetCheck check = world.await(hub.fleet().check(request)).join();
+    world.trace.remark("fleet check at %s finds %s", hub, check.result());
+    check.comparisons().forEach(this::requireJustified);
+    verdict.missing().stream()
+        .filter(CheckAgreement::isWithinFlow)
+        .forEach(write -> requireReported(write, check));
+  }
+
+  private void requireJustified(FleetCheck.Comparison comparison) {
+    CheckReport report = comparison.report();
+    boolean isJustified =
+        report.findings().stream()
+                .allMatch(finding -> verdict.isAlarmAllowed(report.collection(), finding.docId()))
+            && (report.unverified().isEmpty()
+                || verdict.isAnyAlarmAllowed()
+                || world.setup.areHubsForgetting);
+    if (!isJustified && comparison.result() != FleetCheck.Result.EQUAL) {
+      throw new Violation(RULE, "it reports " + comparison);
+    }
+  }
+
+  private static boolean isWithinFlow(Write write) {
+    Member author = write.author();
+    return !author.isHub
+        && Applications.mayWrite(author, write.type(), write.site())
+        && author
+            .copy(write.docId())
+            .map(copy -> Applications.mayWrite(author, write.type(), copy.site()))
+            .orElse(true);
+  }
+
+  private static void requireReported(Write write, FleetCheck check) {
+    List<FleetCheck.Comparison> comparisons =
+        check.comparisons().stream()
+            .filter(it -> it.member().equals(write.author().name))
+            .filter(it -> it.report().collection().equals(write.type().name))
+            .toList();
+    if (comparisons.stream().allMatch(it -> it.result() == FleetCheck.Result.EQUAL)) {
+      throw new Violation(RULE, "it misses " + write + " in " + comparisons);
+    }
+  }
+}

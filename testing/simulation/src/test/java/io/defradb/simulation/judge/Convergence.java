@@ -1,0 +1,88 @@
+package io.defradb.simulation.judge;
+
+import io.defradb.simulation.world.Copy;
+import io.defradb.simulation.world.Member;
+import io.defradb.simulation.world.Type;
+import io.defradb.simulation.world.World;
+import io.defradb.simulation.world.Write;
+import java.util.List;
+import java.util.Objects;
+
+/** Checks that the hubs have equal documents, and each device those of its flows down. */
+record Convergence(World world, Verdict verdict) {
+  void check() {
+    for (Member hub : world.hubs().toList()) {
+      for (Copy copy : hub.copies().values()) {
+        checkState(hub, copy);
+        world.active().filter(other -> other != hub).forEach(other -> check(hub, copy, other));
+      }
+    }
+  }
+
+  /** Checks that the state is a written value that no write has replaced knowingly. */
+  private void checkState(Member hub, Copy copy) {
+    List<Write> writes =
+        world.ledger.below(copy.docId(), copy.heads()).stream()
+            .filter(write -> write.values().containsKey(Type.STATE))
+            .toList();
+    Object shown = copy.values().get(Type.STATE);
+    Write source =
+        writes.stream()
+            .filter(write -> write.values().get(Type.STATE).equals(shown))
+            .findFirst()
+            .orElse(null);
+    if (!copy.isDeleted()
+        && !writes.isEmpty()
+        && (source == null
+            || writes.stream().anyMatch(write -> world.ledger.follows(write, source)))) {
+      verdict.fail("a value is outdated", "%s has %s after %s", hub, copy, writes);
+    }
+  }
+
+  private void check(Member hub, Copy copy, Member other) {
+    Type type = copy.type();
+    Copy own = other.copies().get(copy.docId());
+    if (own != null && own.heads().equals(copy.heads())) {
+      if (own.isDeleted() != copy.isDeleted() || !(own.isDeleted() || isEqual(own, copy))) {
+        verdict.fail("equal commits show other values", "%s: %s, %s: %s", hub, copy, other, own);
+      }
+      return;
+    }
+    if (own != null && !world.ledger.history(copy.heads()).containsAll(own.heads())) {
+      verdict.allowAlarm(type, copy.docId());
+    }
+    boolean hasAll = copy.heads().stream().allMatch(other.journal()::has);
+    if (hasAll && (own != null || mayEvict(other, type))) {
+      return;
+    }
+    if (other.isHub) {
+      verdict.fail("the hubs differ", "%s has %s, and %s has %s", hub, copy, other, own);
+    } else if (other.receives(type) && type.flow.selects(other.site(), copy.site())) {
+      if (own != null || !copy.isDeleted()) {
+        verdict.fail("a device is behind", "%s has %s, and %s has %s", hub, copy, other, own);
+      }
+    } else if (other.receives(type) && own != null && isUnaware(other, own, copy)) {
+      verdict.fail("a device has missed a move", "%s has %s, and %s has %s", hub, copy, other, own);
+    }
+  }
+
+  private boolean mayEvict(Member member, Type type) {
+    return member.isHub ? world.setup.isEvictedByHubs(type) : world.setup.evictAfterSeconds > 0;
+  }
+
+  /** Returns whether a device shows a document in its filter, although the hub knows better. */
+  private boolean isUnaware(Member device, Copy own, Copy atHub) {
+    return !own.isDeleted()
+        && device.site().equals(own.site())
+        && device.sites.size() == 1
+        && !own.type().hasFlowChanged()
+        && world.ledger.history(atHub.heads()).containsAll(own.heads());
+  }
+
+  /** Compares the values, except protected fields. */
+  private static boolean isEqual(Copy one, Copy other) {
+    return one.type().fields.keySet().stream()
+        .filter(field -> !one.type().isProtected(field))
+        .allMatch(field -> Objects.equals(one.values().get(field), other.values().get(field)));
+  }
+}

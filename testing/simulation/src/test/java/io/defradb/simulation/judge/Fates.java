@@ -1,0 +1,149 @@
+package io.defradb.simulation.judge;
+
+import io.defradb.document.DocId;
+import io.defradb.simulation.world.Copy;
+import io.defradb.simulation.world.Member;
+import io.defradb.simulation.world.Type;
+import io.defradb.simulation.world.World;
+import io.defradb.simulation.world.Write;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Decides what has become of each accepted write, and what the status must say about it.
+ *
+ * <p>A write that the hubs lack must arrive if an active member holds it and the flows cover it.
+ * Otherwise its author must report it, if the author's disk still shows that it has made the write.
+ * If that disk was destroyed or has gone back, and no copy is left, no node can know of the write.
+ */
+record Fates(World world, Statuses statuses, Verdict verdict) {
+  void check() {
+    Set<DocId> erased = new HashSet<>();
+    world.hubs().forEach(hub -> erased.addAll(hub.journal().erased()));
+    for (Write write : world.ledger.writes()) {
+      if (erased.contains(write.docId())) {
+        checkErased(write);
+      } else if (!isDelivered(write)) {
+        checkUndelivered(write);
+      } else if (meetsDelete(write)) {
+        verdict.allowAlarm(write.type(), write.docId());
+      }
+    }
+  }
+
+  private boolean isDelivered(Write write) {
+    return world.setup.isEvictedByHubs(write.type())
+        ? world.hubs().allMatch(hub -> hub.journal().has(write.cid()))
+        : world.hubs().allMatch(hub -> hub.holds(write));
+  }
+
+  private static boolean isRemembered(Write write) {
+    return write.author().isActive() && write.author().journal().has(write.cid());
+  }
+
+  /**
+   * The author may have missed an acknowledgement, so an alarm is never false here. An author that
+   * has deleted the document loses nothing by its erasure.
+   */
+  private void checkErased(Write write) {
+    verdict.allowAlarm(write.type(), write.docId());
+    if (isRemembered(write)
+        && !world.ledger.isRetracted(write)
+        && world.members().noneMatch(hub -> hub.isHub && hub.hasEverApplied(write.cid()))) {
+      requireAlarm(write, "an erasure has dropped a write silently");
+    }
+  }
+
+  private void checkUndelivered(Write write) {
+    verdict.allowAlarm(write.type(), write.docId());
+    if (isVoid(world, write)) {
+      return;
+    }
+    List<Member> holders = world.active().filter(member -> member.holds(write)).toList();
+    if (world.setup.isEvictedByHubs(write.type())
+        && write.kind() != Write.Kind.CREATE
+        && world.hubs().anyMatch(hub -> hub.copy(write.docId()).isEmpty())) {
+      holders.forEach(verdict::allowPending); // a limit that the policy has accepted
+    } else if (holders.stream().anyMatch(holder -> mustSend(holder, write))) {
+      verdict.fail("a write does not arrive", "%s is only on %s", write, holders);
+    } else if (isRemembered(write)) {
+      verdict.addMissing(write);
+      requireAlarm(
+          write,
+          write.author().holds(write)
+              ? "a write is withheld silently"
+              : "a write is lost silently");
+    }
+  }
+
+  /**
+   * Returns whether the author has deleted the document again, and no hub has a copy to correct.
+   */
+  static boolean isVoid(World world, Write write) {
+    return world.ledger.isRetracted(write)
+        && world
+            .hubs()
+            .noneMatch(
+                hub ->
+                    world.ledger.writes(write.docId()).stream()
+                        .anyMatch(it -> hub.journal().has(it.cid())));
+  }
+
+  private void requireAlarm(Write write, String rule) {
+    if (!statuses.names(write.author(), write.type(), write.docId())) {
+      verdict.fail(rule, "%s; %s", write, statuses.describe(write.author()));
+    }
+  }
+
+  /** Returns whether the flows promise that a member's copy of a write reaches the hubs. */
+  private boolean mustSend(Member holder, Write write) {
+    if (holder.isHub) {
+      return true;
+    }
+    Type type = write.type();
+    Copy copy = holder.copies().get(write.docId());
+    List<Write> missing =
+        world.ledger.below(copy.docId(), copy.heads()).stream()
+            .filter(each -> !isDelivered(each))
+            .toList();
+    if (!type.flow.isUp() || missing.stream().anyMatch(Fates::isBanned)) {
+      return false;
+    }
+    if (!type.flow.isFiltered()) {
+      return true;
+    }
+    if (!missing.stream().allMatch(each -> isInAuthorsFilter(each))) {
+      return false;
+    }
+    if (world.ledger.sites(copy.docId()).equals(Set.of(holder.site()))) {
+      return true;
+    }
+    // The document has moved. An edit merges with that if the hubs know the version it has changed.
+    return !type.hasFlowChanged()
+        && holder.sites.size() == 1
+        && missing.stream().allMatch(each -> each.author() == holder)
+        && world.ledger.writes(copy.docId()).stream()
+                .filter(each -> each.kind() == Write.Kind.CREATE)
+                .count()
+            == 1;
+  }
+
+  private static boolean isBanned(Write write) {
+    return write.author().revocation().filter(it -> !it.keepsCommits()).isPresent();
+  }
+
+  private static boolean isInAuthorsFilter(Write write) {
+    return write.author().isHub || write.author().site().equals(write.site());
+  }
+
+  /** Returns whether a node has deleted the document without knowing of the write. */
+  private boolean meetsDelete(Write write) {
+    return world.ledger.writes(write.docId()).stream()
+        .anyMatch(
+            other ->
+                other != write
+                    && other.kind() == Write.Kind.DELETE
+                    && !world.ledger.follows(other, write));
+  }
+}

@@ -1,0 +1,70 @@
+package io.defradb.simulation.judge;
+
+import io.defradb.db.account.AccountEntry;
+import io.defradb.document.DocId;
+import io.defradb.simulation.world.Member;
+import io.defradb.simulation.world.Type;
+import io.defradb.simulation.world.Violation;
+import io.defradb.simulation.world.Write;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Collects what is wrong with a world whose faults have ended. */
+public final class Verdict {
+  private final List<Violation> violations = new ArrayList<>();
+  private final Map<String, Set<String>> troubled = new HashMap<>();
+
+  private final Set<Member> blocked = new HashSet<>();
+  private final List<Write> missing = new ArrayList<>();
+
+  public void fail(String rule, String format, Object... arguments) {
+
+    violations.add(new Violation(rule, format.formatted(arguments)));
+  }
+
+  /** Notes that an account may name a document, because one of its writes has had no effect. */
+  public void allowAlarm(Type type, DocId docId) {
+    troubled.computeIfAbsent(type.name, any -> new HashSet<>()).add(docId.text());
+  }
+
+  boolean isAlarmAllowed(AccountEntry entry) {
+    Set<String> docIds = troubled.getOrDefault(entry.collection(), Set.of());
+    return entry.count() <= docIds.size() && docIds.containsAll(entry.samples());
+  }
+
+  boolean isAlarmAllowed(String collection, String docId) {
+    return troubled.getOrDefault(collection, Set.of()).contains(docId);
+  }
+
+  /**
+   * Notes that a member has a write that stays pending, because the hubs have forgotten its base.
+   */
+  void allowPending(Member member) {
+    blocked.add(member);
+  }
+
+  boolean isPendingAllowed(Member member) {
+    return blocked.contains(member);
+  }
+
+  /** Notes a write that the hubs lack, and that its author knows of. */
+  void addMissing(Write write) {
+    missing.add(write);
+  }
+
+  List<Write> missing() {
+    return missing;
+  }
+
+  boolean isAnyAlarmAllowed() {
+    return !troubled.isEmpty();
+  }
+
+  public List<Violation> violations() {
+    return violations;
+  }
+}

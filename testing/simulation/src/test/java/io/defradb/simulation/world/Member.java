@@ -1,0 +1,256 @@
+package io.defradb.simulation.world;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.fleet.Fleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.testing.SimulatedDisk;
+import io.defradb.replication.testing.SimulatedNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** One installation of a hub or device, with what the judge knows about its past. */
+public final class Member {
+  /** Its name in the fleet, which a later installation can have again. */
+  public final String name;
+
+  public final SimulatedNode node;
+  public final String peerId;
+  public final boolean isHub;
+  public final Duration installed;
+
+  /** All values that its label {@code site} has had. The last is the current value. */
+  public final List<String> sites = new ArrayList<>();
+
+  private final World world;
+  private final Set<Cid> everApplied = new HashSet<>();
+  private final Set<DocId> everStored = new HashSet<>();
+  private Journal journal = new Journal();
+  private @Nullable Map<DocId, Copy> copies;
+  private Duration copiesTime = Duration.ZERO;
+  private final List<Loss> losses = new ArrayList<>();
+  private boolean isJournalAhead;
+  private boolean isDestroyed;
+  @Nullable Revocation revocation;
+
+  /** False for a device outside a fleet that only sends. */
+  boolean isReceiving = true;
+
+  /**
+   * The operator's decision to exclude a member.
+   *
+   * @param hadBacklog whether the member's last report had one, which the operator has given up
+   */
+  public record Revocation(Duration time, boolean keepsCommits, boolean hadBacklog) {}
+
+  /** A copy of a member's disk. */
+  public record Backup(SimulatedDisk.Copy disk, Journal journal, Duration time) {}
+
+  /** A period whose writes the disk has lost. */
+  private record Loss(Duration from, Duration to) {}
+
+  Member(World world, String name, SimulatedNode node, boolean isHub, String site) {
+    this.world = world;
+    this.name = name;
+    this.node = node;
+    this.peerId = node.id().toString();
+    this.isHub = isHub;
+    this.installed = world.now();
+    sites.add(site);
+    node.useRetention();
+  }
+
+  public String site() {
+    return sites.get(sites.size() - 1);
+  }
+
+  public boolean isRunning() {
+    return node.isRunning();
+  }
+
+  public boolean isDestroyed() {
+    return isDestroyed;
+  }
+
+  public Optional<Revocation> revocation() {
+    return Optional.ofNullable(revocation);
+  }
+
+  /** Returns whether it has its disk, and is not revoked. */
+  public boolean isActive() {
+    return !isDestroyed && revocation == null;
+  }
+
+  /** Returns whether hubs send it the documents of a type that its filter selects. */
+  public boolean receives(Type type) {
+    return isReceiving && type.flow.isDown() && !type.isOnDemand;
+  }
+
+  public Fleet fleet() {
+    return ((SimulatedMember) node).fleet();
+  }
+
+  /** Starts the node, unless it runs or is destroyed. */
+  public void start() {
+    if (isRunning() || isDestroyed) {
+      return;
+    }
+    node.disk().setFull(false);
+    node.start();
+    if (isJournalAhead) {
+      journal = journal.upTo(node.feed().info().newestSeq());
+      isJournalAhead = false;
+    }
+    follow();
+    // Retention removes entries, so they are read as soon as they are written.
+    node.replica().events().subscribe(advanced -> world.network.schedule().execute(this::follow));
+  }
+
+  public void kill() {
+    if (isRunning()) {
+      follow();
+      node.kill();
+    }
+  }
+
+  /** Ends the member together with its disk. */
+  public void destroy() {
+    kill();
+    isDestroyed = true;
+    rollBack(new Journal(), Duration.ZERO);
+  }
+
+  public Backup backUp() {
+    follow();
+    return new Backup(node.disk().copy(), journal.upTo(Long.MAX_VALUE), world.now());
+  }
+
+  /** Kills the node, and replaces its disk with a backup. */
+  public void restore(Backup backup) {
+    kill();
+    node.disk().restore(backup.disk);
+    rollBack(backup.journal.upTo(Long.MAX_VALUE), backup.time);
+  }
+
+  /** Kills the node, and takes the newest unsynced writes from its disk. */
+  public void cutPower(Duration unsyncedMax, Dice dice) {
+    kill();
+    node.disk().cutPower(dice.oneIn(2) ? 0 : dice.below(1 + node.disk().countUnsynced()));
+    rollBack(journal, world.now().minus(unsyncedMax));
+    isJournalAhead = true;
+  }
+
+  private void rollBack(Journal earlier, Duration since) {
+    journal = earlier;
+    losses.add(new Loss(since, world.now()));
+  }
+
+  /** Returns whether its disk may have lost what it wrote at a time. */
+  public boolean hasLost(Duration time) {
+    return losses.stream()
+        .anyMatch(it -> it.from.compareTo(time) <= 0 && it.to.compareTo(time) >= 0);
+  }
+
+  /** Returns whether its disk has lost writes at or after a time. */
+  public boolean hasLostDataSince(Duration time) {
+    return losses.stream().anyMatch(loss -> loss.to.compareTo(time) >= 0);
+  }
+
+  /** Reads the new entries of the node's log. */
+  void follow() {
+    if (!isRunning()) {
+      return;
+    }
+    copies = null;
+    for (LogEntry entry : node.replica().log(journal.position())) {
+      if (!journal.add(entry) && !revealsFields(entry) && !mayBeginAgain(entry)) {
+        throw new Violation("a feed repeats an event", this + " logs " + entry);
+      }
+      if (entry.kind().isDocumentCommit()) {
+        world.ledger.addCommit(entry.cid(), entry.heads());
+        Set<Cid> history = world.ledger.history(List.of(entry.cid()));
+        journal.addCommits(history, entry.seq(), world.now());
+        everApplied.addAll(history);
+        everStored.add(entry.docId());
+      }
+    }
+  }
+
+  /**
+   * Returns whether an entry only shows fields of a commit that the node could not apply at first.
+   */
+  private boolean revealsFields(LogEntry entry) {
+    return !entry.fields().isEmpty()
+        && world.setup.types.stream()
+            .anyMatch(type -> entry.fields().stream().allMatch(type::canBeLate));
+  }
+
+  /** Returns whether a device may have given up an evicted document, because a hub has lost it. */
+  private boolean mayBeginAgain(LogEntry entry) {
+    return !isHub
+        && world.setup.evictAfterSeconds > 0
+        && world.ledger.writes(entry.docId()).stream()
+            .anyMatch(
+                write ->
+                    world
+                        .members()
+                        .anyMatch(hub -> hub.isHub && hub.hasLostDataSince(write.time())));
+  }
+
+  public Journal journal() {
+    return journal;
+  }
+
+  /** Returns whether it has ever applied a commit, even if its disk has lost it since. */
+  public boolean hasEverApplied(Cid commit) {
+    return everApplied.contains(commit);
+  }
+
+  public boolean hasEverStored(DocId docId) {
+    return everStored.contains(docId);
+  }
+
+  /** Returns the documents that the running node stores now. */
+  public Map<DocId, Copy> copies() {
+    if (copies == null || !copiesTime.equals(world.now())) {
+      copies = Copy.readAll(node, world.setup.types);
+      copiesTime = world.now();
+    }
+    return copies;
+  }
+
+  public Optional<Copy> copy(DocId docId) {
+    return Optional.ofNullable(copies().get(docId));
+  }
+
+  /** Returns whether the running node's copy of the document contains a write. */
+  public boolean holds(Write write) {
+    return copy(write.docId())
+        .filter(copy -> world.ledger.history(copy.heads()).contains(write.cid()))
+        .isPresent();
+  }
+
+  /** Returns whether the running node has a type with a field. */
+  public boolean knows(Type type, String field) {
+    try (Transaction transaction = node.replica().database().begin(true)) {
+      return transaction
+          .catalog()
+          .activeByName(type.name)
+          .filter(version -> version.indexOf(field) >= 0)
+          .isPresent();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return node.name();
+  }
+}
