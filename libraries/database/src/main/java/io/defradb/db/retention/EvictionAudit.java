@@ -138,8 +138,7 @@ public final class EvictionAudit {
       oldest = docId;
       oldestSeq = marker.seq();
     }
-    // A keeper denies what this node may no longer read, unless this node has written it.
-    boolean isHidden = marker.isCopy() && marker.epochSecond() <= readableSince;
+    boolean isHidden = marker.mayBeHidden(readableSince);
     if (!marker.isDelivered()
         && ((voidCount > 0 && !isHidden) || marker.custody() != Custody.KEPT)) {
       claims.add(new Claim(docId, marker.heads(), false));
