@@ -68,13 +68,17 @@ public record Eviction(
   }
 
   /**
- * Returns whether a keeper may deny the document, because this node may no longer read it and has not written it.
- *
- * @param readableSince the epoch second at which the keepers began to show this node other documents
- */
-public boolean mayBeHidden(long readableSince) { return isCopy && epochSecond <= readableSince; }
+   * Returns whether a keeper may deny the document, because this node may no longer read it and has
+   * not written it.
+   *
+   * @param readableSince the epoch second at which the keepers began to show this node other
+   *     documents
+   */
+  public boolean mayBeHidden(long readableSince) {
+    return isCopy && epochSecond <= readableSince;
+  }
 
-public Eviction withState(State next) {
+  public Eviction withState(State next) {
     return new Eviction(
         next, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, custody, isCopy);
   }

@@ -14,6 +14,7 @@ import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.FleetCheck.Comparison;
 import io.defradb.fleet.FleetCheck.Request;
 import io.defradb.fleet.FleetCheck.Result;
+import io.defradb.fleet.MemberChange;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.replication.CheckOptions;
@@ -33,11 +34,10 @@ import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
-import java.util.Set;
-import io.defradb.fleet.MemberChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -419,33 +419,38 @@ class FleetCheckTest {
   }
 
   @Test
-void givenAHubThatHasChangedAndForgottenADocumentOfAFlowUp_thenItIsNotCalledMissing() {
-start("up", "retention: [{collection: Note, role: hub, evictAfter: 5s, connector: lake, acceptLimits: true}]");
-SimulatedMember north = join("north", "north");
-DocId note = write(north, "north", 1).get(0);
-increment(north, note, 20);
-fleet.run(Duration.ofSeconds(2));
-increment(hub, note, 20);
-RetentionNodes.deliver(hub, NOTE);
-fleet.await("the hub has evicted", () -> count(hub) == 0);
+  void givenAHubThatHasChangedAndForgottenADocumentOfAFlowUp_thenItIsNotCalledMissing() {
+    start(
+        "up",
+        "retention: [{collection: Note, role: hub, evictAfter: 5s, connector: lake, acceptLimits: true}]");
+    SimulatedMember north = join("north", "north");
+    DocId note = write(north, "north", 1).get(0);
+    increment(north, note, 20);
+    fleet.run(Duration.ofSeconds(2));
+    increment(hub, note, 20);
+    RetentionNodes.deliver(hub, NOTE);
+    fleet.await("the hub has evicted", () -> count(hub) == 0);
 
-assertThat(report(check(), "north").hasDifferences()).isFalse();
-}
+    assertThat(report(check(), "north").hasDifferences()).isFalse();
+  }
 
-@Test
-void givenACopyThatWasEvictedBeforeTheDeviceGotOtherLabels_thenItIsNotCalledLost() {
-start("down" + BY_SITE, "retention: [{collection: Note, evictAfter: 5s, confirmations: 1}]");
-SimulatedMember north = join("north", "north");
-write(hub, "north", 1);
-fleet.await("the device has it", () -> count(north) == 1);
-fleet.await("the device has evicted it", () -> count(north) == 0);
-hub.fleet().change(new MemberChange("north", "", Map.of("site", "south"), Set.of()), Confirmation.GIVEN);
-settle();
+  @Test
+  void givenACopyThatWasEvictedBeforeTheDeviceGotOtherLabels_thenItIsNotCalledLost() {
+    start("down" + BY_SITE, "retention: [{collection: Note, evictAfter: 5s, confirmations: 1}]");
+    SimulatedMember north = join("north", "north");
+    write(hub, "north", 1);
+    fleet.await("the device has it", () -> count(north) == 1);
+    fleet.await("the device has evicted it", () -> count(north) == 0);
+    hub.fleet()
+        .change(
+            new MemberChange("north", "", Map.of("site", "south"), Set.of()), Confirmation.GIVEN);
+    settle();
 
-assertEqual(check());
-}
+    assertEqual(check());
+  }
 
-@Test void givenACutHistory_thenNothingDiffersAndAHubsNewerChangeIsNoDifferenceInAFlowUp() {
+  @Test
+  void givenACutHistory_thenNothingDiffersAndAHubsNewerChangeIsNoDifferenceInAFlowUp() {
     start("up", "retention: [{collection: Note, keepHistory: 3, confirmations: 1}]");
     SimulatedMember north = join("north", "north");
     DocId meter = write(north, "north", 1).get(0);

@@ -12,7 +12,8 @@ import java.util.Map;
 
 /**
  * Runs {@code fleet check} in a settled world. It must report each write that is missing within a
- * flow, and no document of which everything has arrived.
+ * flow, and no document of which everything has arrived. It may be unable to verify what a hub has
+ * forgotten.
  */
 record CheckAgreement(World world, Verdict verdict) {
   private static final String RULE = "fleet check disagrees with the judge";
@@ -32,6 +33,9 @@ record CheckAgreement(World world, Verdict verdict) {
     CheckReport report = comparison.report();
     boolean isJustified =
         report.findings().stream()
+                .filter(
+                    it ->
+                        it.kind() != CheckReport.Kind.UNVERIFIED || !world.setup.areHubsForgetting)
                 .allMatch(finding -> verdict.isAlarmAllowed(report.collection(), finding.docId()))
             && (report.unverified().isEmpty()
                 || verdict.isAnyAlarmAllowed()

@@ -115,13 +115,19 @@ public final class Copy {
     return presence == Presence.EVICTED && marker != null && marker.isDelivered();
   }
 
-  /** Returns whether the document was evicted before a change of what the keepers show to this node. */
-public boolean mayBeHidden(CollectionVersion collection) {
-Eviction marker = forgotten.eviction();
-return marker != null && !isKnownLost() && marker.mayBeHidden(new RetentionRecords(transaction, collection).get(RetentionRecords.Figure.READABLE_SINCE));
-}
+  /**
+   * Returns whether the document was evicted before a change of what the keepers show to this node.
+   */
+  public boolean mayBeHidden(CollectionVersion collection) {
+    Eviction marker = forgotten.eviction();
+    return marker != null
+        && !isKnownLost()
+        && marker.mayBeHidden(
+            new RetentionRecords(transaction, collection)
+                .get(RetentionRecords.Figure.READABLE_SINCE));
+  }
 
-/** Returns whether the account has the document as evicted and lost. */
+  /** Returns whether the account has the document as evicted and lost. */
   public boolean isKnownLost() {
     Eviction marker = forgotten.eviction();
     return marker != null && marker.custody() == Eviction.Custody.LOST;

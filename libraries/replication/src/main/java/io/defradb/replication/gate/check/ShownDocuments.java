@@ -122,8 +122,9 @@ final class ShownDocuments {
       return State.EQUAL;
     }
     if (heads.isEmpty()) {
-      boolean isForgotten = copy.presence() == Presence.EVICTED && view.mayKnowRemoved(collection, docId);
-return State.hidden(isForgotten ? holding : Holding.NOT_ALL, Presence.ABSENT);
+      boolean isForgotten =
+          copy.presence() == Presence.EVICTED && view.mayKnowRemoved(collection, docId);
+      return State.hidden(isForgotten ? holding : Holding.NOT_ALL, Presence.ABSENT);
     }
     // Replication does not return the commits that the peer has delivered.
     boolean isUnderway =

@@ -178,7 +178,8 @@ final class OwnDocuments {
     List<Cid> heads = List.of();
     Duty duty = Duty.NONE;
     if (copy.presence() == Presence.EVICTED && hasMarkers && isVisible(docId)) {
-      heads = copy.heads(); duty = copy.mayBeHidden(collection) ? Duty.IF_STORED : Duty.FULL;
+      heads = copy.heads();
+      duty = copy.mayBeHidden(collection) ? Duty.IF_STORED : Duty.FULL;
     } else if (isStored && isVisible(docId)) {
       heads = sent.sharedHeads(docId, copy.heads());
       if (!heads.isEmpty()) {

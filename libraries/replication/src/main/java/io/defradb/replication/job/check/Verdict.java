@@ -57,7 +57,10 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
     }
     // A node that has all commits of the other, and further ones, is ahead of it.
     Holding theirHolding =
-        theirs.holding() == Holding.UNKNOWN && self.holding == Holding.ALL && !theirs.heads().isEmpty() ? Holding.NOT_ALL
+        theirs.holding() == Holding.UNKNOWN
+                && self.holding == Holding.ALL
+                && !theirs.heads().isEmpty()
+            ? Holding.NOT_ALL
             : theirs.holding();
     Holding ownHolding =
         self.holding == Holding.UNKNOWN && theirs.holding() == Holding.ALL && own.isComplete()
