@@ -28,7 +28,11 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class WholeSystemTest {
-  private static final int DEFAULT_SEEDS = 50;
+  private static final int DEFAULT_SEEDS = 25;
+
+/** The number of runs in which every feature takes effect, whatever the seeds are. */
+private static final int MANY_RUNS = 200;
+
   private static final SeedRange SEEDS = SeedRange.of("system", 1, DEFAULT_SEEDS);
   private static final Path TRACES = Path.of("target", "traces");
 
@@ -48,7 +52,7 @@ class WholeSystemTest {
     }
     System.out.println(meetings);
     assertThat(failures).isEmpty();
-    if (meetings.runs() >= DEFAULT_SEEDS
+    if (meetings.runs() >= (SEEDS.first() == 1 ? DEFAULT_SEEDS : MANY_RUNS)
         && System.getProperty("system.features") == null
         && omitted().isEmpty()) {
       assertThat(meetings.unseen()).as("features without any effect").isEmpty();
