@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 class WholeSystemTest {
   private static final int DEFAULT_SEEDS = 25;
 
-/** The number of runs in which every feature takes effect, whatever the seeds are. */
-private static final int MANY_RUNS = 200;
+  /** The number of runs in which every feature takes effect, whatever the seeds are. */
+  private static final int MANY_RUNS = 200;
 
   private static final SeedRange SEEDS = SeedRange.of("system", 1, DEFAULT_SEEDS);
   private static final Path TRACES = Path.of("target", "traces");

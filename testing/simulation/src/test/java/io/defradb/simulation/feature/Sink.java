@@ -8,7 +8,9 @@ import io.defradb.db.ingest.IngestOperation;
 import io.defradb.db.ingest.SourcePartition;
 import io.defradb.db.ingest.SourceRow;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.simulation.judge.Verdict;
+import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Dice;
 import io.defradb.simulation.world.Flow;
 import io.defradb.simulation.world.Member;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -108,9 +111,20 @@ public final class Sink implements Feature {
       hub.copies().values().stream()
           .filter(copy -> copy.type().name.equals(ORDER))
           .forEach(copy -> shown.put(copy.values().get("id"), copy.values().get(AMOUNT)));
+      hub.copies().values().stream()
+          .filter(copy -> copy.type().name.equals(ORDER) && hasLostCommit(copy))
+          .forEach(copy -> verdict.allowAlarm(copy.type(), copy.docId()));
       if (!shown.equals(sums)) {
         verdict.fail("the sink's counters are wrong", "%s has %s, not %s", hub, shown, sums);
       }
     }
+  }
+
+  /** Returns whether a device has had a commit that a hub has lost, and has written differently. */
+  private boolean hasLostCommit(Copy atHub) {
+    Set<Cid> history = world.ledger.history(atHub.heads());
+    return world.ledger.commits(atHub.docId()).keySet().stream()
+        .filter(commit -> !history.contains(commit))
+        .anyMatch(commit -> world.devices().anyMatch(device -> device.hasEverApplied(commit)));
   }
 }

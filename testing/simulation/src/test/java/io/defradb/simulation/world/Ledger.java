@@ -2,6 +2,7 @@ package io.defradb.simulation.world;
 
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
 public final class Ledger {
   private final List<Write> writes = new ArrayList<>();
   private final Map<DocId, List<Write>> byDocument = new LinkedHashMap<>();
+  private final Map<DocId, Map<Cid, Duration>> commits = new HashMap<>();
   private final Map<Cid, List<Cid>> parents = new HashMap<>();
 
   private final Map<DocId, Set<Member>> erasers = new HashMap<>();
@@ -37,7 +39,8 @@ public final class Ledger {
     byDocument.computeIfAbsent(write.docId(), any -> new ArrayList<>()).add(write);
   }
 
-  void addCommit(Cid cid, List<Cid> heads) {
+  void addCommit(DocId docId, Cid cid, List<Cid> heads, Duration time) {
+    commits.computeIfAbsent(docId, any -> new HashMap<>()).putIfAbsent(cid, time);
     parents.put(cid, heads);
   }
 
@@ -52,6 +55,11 @@ public final class Ledger {
 
   public List<Write> writes(DocId docId) {
     return byDocument.getOrDefault(docId, List.of());
+  }
+
+  /** Returns all commits of a document with their times, including those of the sink. */
+  public Map<Cid, Duration> commits(DocId docId) {
+    return commits.getOrDefault(docId, Map.of());
   }
 
   /** Returns some commits and all their ancestors. */

@@ -175,7 +175,7 @@ public final class Member {
         throw new Violation("a feed repeats an event", this + " logs " + entry);
       }
       if (entry.kind().isDocumentCommit()) {
-        world.ledger.addCommit(entry.cid(), entry.heads());
+        world.ledger.addCommit(entry.docId(), entry.cid(), entry.heads(), world.now());
         Set<Cid> history = world.ledger.history(List.of(entry.cid()));
         journal.addCommits(history, entry.seq(), world.now());
         everApplied.addAll(history);
@@ -197,12 +197,9 @@ public final class Member {
   private boolean mayBeginAgain(LogEntry entry) {
     return !isHub
         && world.setup.evictAfterSeconds > 0
-        && world.ledger.writes(entry.docId()).stream()
+        && world.ledger.commits(entry.docId()).values().stream()
             .anyMatch(
-                write ->
-                    world
-                        .members()
-                        .anyMatch(hub -> hub.isHub && hub.hasLostDataSince(write.time())));
+                time -> world.members().anyMatch(hub -> hub.isHub && hub.hasLostDataSince(time)));
   }
 
   public Journal journal() {
