@@ -171,15 +171,15 @@ class FleetWriteFilterTest {
     create(north, "Pump", "{'id':'taken','site':'west'" + end);
     fleet.awaitState(hub, "north", State.FAILING);
     assertThat(report("north").problems())
-        .singleElement()
-        .asString()
-        .contains("outside the filter", taken.text());
+        .satisfiesExactly(
+            entry -> assertThat(entry).contains("withheld (rejected)", taken.text()),
+            cause -> assertThat(cause).contains("outside the filter", taken.text()));
     assertThat(report("north").rejectedCommits()).isOne();
     assertThat(heads(hub, taken)).isEqualTo(before);
 
     update(hub, "Pump", taken, "{'site':'north'}");
     fleet.awaitState(hub, "north", State.OK);
-    assertThat(report("hub-a").notes()).isEmpty();
+    assertThat(report("hub-a").notes()).noneMatch(note -> note.contains("outside the filter"));
 
     ignoreOwnFlows(north);
     DocId outside = create(north, "Pump", "{'id':'free','site':'south'" + end);

@@ -211,8 +211,12 @@ public record CommitProblems(
               docId,
               "",
               other,
-              "a document with equal values was created on another node: they are one document, and"
-                  + " their counters are added. Give documents a field that tells them apart"));
+              collection.identity().hasKey()
+                  ? "a document with this key was created on another node, too: they are one"
+                      + " document, and their fields are merged"
+                  : "a document with equal values was created on another node: they are one"
+                      + " document, and their counters are added. Give documents a field that tells"
+                      + " them apart"));
     }
   }
 

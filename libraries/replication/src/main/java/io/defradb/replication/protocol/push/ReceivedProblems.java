@@ -79,7 +79,9 @@ final class ReceivedProblems {
           PushFailures.ofCommit(failure)
               .at(collection == null ? "" : collection.name(), docId == null ? "" : docId.text());
       log.add(commit.owner(), problem);
-      if (code == null || code.category() != ErrorCode.Category.RETRY) {
+      // The list of rejections names a commit that is not admitted, until it is.
+      if (problem.cause() != Cause.NOT_AUTHORIZED
+          && (code == null || code.category() != ErrorCode.Category.RETRY)) {
         warn(problem);
       }
     }
