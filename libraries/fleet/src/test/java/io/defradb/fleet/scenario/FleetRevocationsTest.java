@@ -11,10 +11,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.Principal;
 import io.defradb.acp.StaffPolicy;
 import io.defradb.document.DocId;
+import io.defradb.fleet.Confirmation;
+import io.defradb.fleet.MemberChange;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -61,6 +65,35 @@ class FleetRevocationsTest {
     fleet.await("Bob no longer reads on the device", () -> !bobReads(device, ann));
     assertThat(shown(device, "name")).containsExactly("Ann");
     assertThat(knowsOwner(device, later)).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenARestoredHub_whenOnlyARelabelledDeviceKnowsARevocation_thenItReturns(boolean isOfHub) {
+    var fleet =
+        new SimulatedFleet(
+            1, YAML + "  - {collection: Employee, direction: both, filter: 'name = ${label.who}'}");
+    bob = fleet.node("bob");
+    SimulatedMember device = fleet.join("device", "device", Map.of("who", "Ann"));
+    SimulatedMember author = isOfHub ? fleet.hub : device;
+    DocId ann = create(author, "Ann", "diligent");
+    grant(author, ann, "colleague", bob);
+    fleet.await("Bob reads on both", () -> bobReads(device, ann) && bobReads(fleet.hub, ann));
+    SimulatedDisk.Copy backup = fleet.hub.disk().copy();
+    revoke(author, ann, "colleague", bob);
+    fleet.await("Bob reads on neither", () -> !bobReads(device, ann) && !bobReads(fleet.hub, ann));
+    fleet
+        .hub
+        .fleet()
+        .change(new MemberChange("device", "", Map.of("who", "Eve"), Set.of()), Confirmation.GIVEN);
+    fleet.run(Duration.ofMinutes(1));
+
+    fleet.hub.kill();
+    fleet.hub.disk().restore(backup);
+    fleet.hub.start();
+
+    assertThat(bobReads(fleet.hub, ann)).isTrue();
+    fleet.await("Bob no longer reads at the hub", () -> !bobReads(fleet.hub, ann));
   }
 
   @ParameterizedTest

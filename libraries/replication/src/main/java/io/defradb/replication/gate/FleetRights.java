@@ -42,8 +42,10 @@ final class FleetRights extends PeerRights {
             filter + String.join("", earlier),
             docId -> isExchanged && isCurrent.test(docId),
             docId ->
-                !granted.isEmpty()
-                    && (!isStored(docId) || earlier.stream().anyMatch(it -> matched(it, docId)))));
+                view.isHub() // it may have been restored
+                    || (!granted.isEmpty()
+                        && (!isStored(docId)
+                            || earlier.stream().anyMatch(it -> matched(it, docId))))));
   }
 
   private boolean matched(String filter, DocId docId) {
@@ -56,9 +58,12 @@ final class FleetRights extends PeerRights {
     return areAccepted() || (view.sharesRights() && members.isAuthority(view.peer));
   }
 
+  /** Includes a writer whose earlier filter has matched, which may be the last to know of one. */
   @Override
   public boolean mayRevoke(DocId docId) {
-    return members.isAuthority(view.peer);
+    return members.isAuthority(view.peer)
+        || (areAccepted()
+            && members.grantedFilters(view.peer, id).stream().anyMatch(it -> matched(it, docId)));
   }
 
   @Override
