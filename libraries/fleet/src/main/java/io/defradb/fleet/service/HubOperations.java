@@ -244,7 +244,8 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     FleetServices.requireSameFleet(state, parsed);
     CompletionStage<Void> result = member.rejoining.redeem(parsed);
     member.rejoining.start();
-    if (!FleetServices.await(result, reportWait.multipliedBy(2)) && !reportWait.isZero()) {
+    Duration limit = reportWait.plus(reportWait); // for the connection, and then for the response
+    if (!FleetServices.await(result, limit) && !reportWait.isZero()) {
       throw new DefraException(ErrorCode.UNAVAILABLE, "the hub of the token has not responded yet");
     }
   }

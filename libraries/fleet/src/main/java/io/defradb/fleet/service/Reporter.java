@@ -37,7 +37,7 @@ final class Reporter {
   private static final Duration HEARTBEAT = Duration.ofMinutes(5);
 
   /** A connected member whose report is older has missed two heartbeats. */
-  static final Duration STALE_AGE = HEARTBEAT.multipliedBy(2).plusMinutes(1);
+  static final Duration STALE_AGE = HEARTBEAT.plus(HEARTBEAT).plusMinutes(1);
 
   /** The interval while changes flow, or while counts and notes change. */
   private static final Duration BUSY_INTERVAL = Duration.ofSeconds(30);

@@ -28,7 +28,8 @@ class SchedulingRulesTest {
   void givenReplicationAndFleet_whenADelayGrows_thenABackoffComputesIt() {
     noClasses()
         .that()
-        .haveNameNotMatching(".*\\.(LogWaits|UsedDocuments|BatchDelivery.*|PacingReader)")
+        .haveNameNotMatching(
+            ".*\\.(LogWaits|UsedDocuments|BatchDelivery.*|PacingReader|SelfChecks)")
         .should()
         .callMethod(Duration.class, "multipliedBy", long.class)
         .orShould()

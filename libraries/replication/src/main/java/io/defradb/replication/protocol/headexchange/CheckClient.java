@@ -23,6 +23,9 @@ public record CheckClient(ExchangeProtocol protocol) {
   /** The time for a peer to read a large collection, or to fetch long histories. */
   private static final Duration WORK_LIMIT = Duration.ofMinutes(15);
 
+  /** Allows for the work of both nodes of a check. */
+  private static final Duration DELEGATION_LIMIT = Duration.ofMinutes(30);
+
   /** Returns the number of documents that one inquiry or offer to a peer may name. */
   public int documentsMax(PeerId peer) {
     return protocol.fitted(peer, Inquiry.DOCUMENTS_MAX);
@@ -76,8 +79,6 @@ public record CheckClient(ExchangeProtocol protocol) {
    * Has a member of the fleet run a check. {@code via} is that member, or a hub that reaches it.
    */
   public CompletionStage<CheckReport> delegate(PeerId via, ExchangeRequest.Delegate request) {
-    return protocol
-        .request(via, request, WORK_LIMIT.multipliedBy(2))
-        .thenApply(CheckCodec::decodeReport);
+    return protocol.request(via, request, DELEGATION_LIMIT).thenApply(CheckCodec::decodeReport);
   }
 }
