@@ -9,6 +9,7 @@ import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Confirmation;
+import io.defradb.fleet.MemberChange;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -108,6 +109,28 @@ class ReplacedDeviceTest {
     fleet.run(Duration.ofMinutes(2));
     fleet.awaitState(hub, "old", State.OK);
     assertThat(device.replication().account().entries()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"up", "both"})
+  void givenAWrongLabel_whenItIsCorrected_thenTheWritesOfTheNewDeviceWin(String direction) {
+    apply(hub, YAML.replace("up}", direction + ", filter: 'name = ${label.pump}'}"));
+    SimulatedMember old = fleet.join("pump", "", Map.of("pump", "p"));
+    run(old);
+    old.kill();
+    hub.fleet().revoke("pump", true, Confirmation.GIVEN);
+    SimulatedMember device = fleet.start("new", invite(hub, "pump", "", Map.of("pump", "typo")));
+    fleet.await("it has joined", () -> device.joined().isDone());
+    create(device, "p", "alarm");
+    fleet.run(Duration.ofMinutes(1));
+
+    hub.fleet()
+        .change(new MemberChange("pump", "", Map.of("pump", "p"), Set.of()), Confirmation.GIVEN);
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(pumps(hub)).singleElement().asString().startsWith("alarm");
+    assertThat(pumps(device)).isEqualTo(pumps(hub));
+    fleet.await("nothing is lost", () -> device.replication().account().entries().isEmpty());
   }
 
   @Test

@@ -5,8 +5,10 @@ import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.schema.CollectionVersion;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32;
 
 /**
  * Decides which commits a hub gives to a device that replaces another one, even if the device may
@@ -27,6 +29,23 @@ public final class Inheritance {
   /** Returns the DID of each predecessor; an empty one if it had none. */
   public List<String> signers() {
     return predecessors.stream().map(Members.Predecessor::did).toList();
+  }
+
+  /**
+   * Returns a number that changes with the filters of what the device may write, and so with the
+   * commits that are listed to it. It is 0 if the device replaces none.
+   */
+  public long scope() {
+    if (predecessors.isEmpty()) {
+      return 0;
+    }
+    var checksum = new CRC32();
+    view.transaction.catalog().active().stream()
+        .filter(this::isInherited)
+        .flatMap(it -> writtenFilter(it).map(filter -> it.collectionId() + filter).stream())
+        .sorted()
+        .forEach(text -> checksum.update(text.getBytes(StandardCharsets.UTF_8)));
+    return checksum.getValue();
   }
 
   /**
@@ -65,13 +84,11 @@ public final class Inheritance {
     return view.transaction
         .catalog()
         .activeById(LoggedCollection.id(view.transaction, entry))
-        .filter(it -> it.identity().hasKey() && it.policy() == null && view.receives(it))
+        .filter(this::isInherited)
         .filter(
             it ->
                 docId != null
-                    && view.rules
-                        .admission()
-                        .writtenFilter(view.peer, it, "")
+                    && writtenFilter(it)
                         .filter(
                             filter ->
                                 view.views
@@ -80,6 +97,16 @@ public final class Inheritance {
                                         .lastSharedSeq(docId)
                                     >= entry.seq())
                         .isPresent());
+  }
+
+  private boolean isInherited(CollectionVersion collection) {
+    return collection.identity().hasKey()
+        && collection.policy() == null
+        && view.receives(collection);
+  }
+
+  private Optional<String> writtenFilter(CollectionVersion collection) {
+    return view.rules.admission().writtenFilter(view.peer, collection, "");
   }
 
   /**

@@ -26,14 +26,19 @@ import java.util.Optional;
 /**
  * The commits that a node has received from one peer or that the peer has signed, in one part of
  * its log. It is encoded as the CBOR array {@code [position, more, [[collection ID, name, DocID,
- * CID]*], [DID*]?]}.
+ * CID]*], ([DID*], scope)?]}.
  *
  * @param position the end of the part; only the node that has the log can interpret it
  * @param commits without those that are parents of others in the page
  * @param predecessors the DIDs of the devices that the peer replaces, whose commits are listed too
+ * @param scope see {@link Inheritance#scope}
  */
 public record SentPage(
-    Bytes position, boolean isMore, List<SentCommit> commits, List<String> predecessors) {
+    Bytes position,
+    boolean isMore,
+    List<SentCommit> commits,
+    List<String> predecessors,
+    long scope) {
   private static final int ENTRIES_MAX = 10_000;
   private static final int COMMITS_MAX = 256;
 
@@ -88,7 +93,11 @@ public record SentPage(
                         commits.add(
                             new SentCommit(it.collectionId(), it.name(), entry.docId(), cid))));
     return new SentPage(
-        LogPosition.after(last, log), last < newest, commits, inheritance.signers());
+        LogPosition.after(last, log),
+        last < newest,
+        commits,
+        inheritance.signers(),
+        inheritance.scope());
   }
 
   /**
@@ -112,7 +121,7 @@ public record SentPage(
   public Bytes encode() {
     var out =
         new CborWriter(256)
-            .arrayHeader(predecessors.isEmpty() ? 3 : 4)
+            .arrayHeader(predecessors.isEmpty() ? 3 : 5)
             .bytes(position)
             .bool(isMore)
             .arrayHeader(commits.size());
@@ -126,6 +135,7 @@ public record SentPage(
     if (!predecessors.isEmpty()) {
       out.arrayHeader(predecessors.size());
       predecessors.forEach(out::text);
+      out.unsigned(scope);
     }
     return Bytes.wrap(out.toBytes());
   }
@@ -153,6 +163,6 @@ public record SentPage(
     for (int i = length > 3 ? in.arrayHeader() : 0; i > 0; i--) {
       predecessors.add(in.text());
     }
-    return new SentPage(position, isMore, commits, predecessors);
+    return new SentPage(position, isMore, commits, predecessors, length > 4 ? in.unsigned() : 0);
   }
 }

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * 'h' | peer ID text -> position, in the space of replicators
- * 'h' | peer ID text | '/' | number of predecessors -> position of a replacing device
+ * 'h' | peer ID text | '/' | number of predecessors | '/' | scope -> position of a replacing device
  * </pre>
  */
 @SuppressWarnings("FutureReturnValueIgnored") // failures are handled at the end of the chain
@@ -177,6 +177,12 @@ public final class CommitRecovery implements ConnectionListener {
     /** The DIDs of the devices that this node replaces, as the peer knows them. */
     private volatile List<String> predecessors = List.of();
 
+    /** Identifies which of their commits the peer lists. A position is valid for one scope. */
+    private volatile long scope;
+
+    /** Whether the flows may have changed since the peer has last named the scope. */
+    private volatile boolean isScopeDue;
+
     private volatile boolean hasPassed;
     private volatile long advancedSeq;
 
@@ -201,6 +207,7 @@ public final class CommitRecovery implements ConnectionListener {
 
     void resume() {
       isSearched = false; // the peer may have been upgraded
+      isScopeDue = !predecessors.isEmpty();
       task.requestUrgently(Duration.ZERO);
     }
 
@@ -210,7 +217,9 @@ public final class CommitRecovery implements ConnectionListener {
         return Outcome.Step.WAIT.now();
       }
       CompletionStage<Outcome> attempt =
-          isRecovered ? advanceIfDue().thenApply(stored -> Outcome.DONE) : recover();
+          isRecovered
+              ? advanceIfDue().thenCompose(done -> isRecovered ? Outcome.DONE.now() : recover())
+              : recover();
       return attempt.exceptionally(this::awaitPoll);
     }
 
@@ -224,9 +233,12 @@ public final class CommitRecovery implements ConnectionListener {
       long seq = database.read(transaction -> new PushProgress(transaction, peer).cursor());
       long now = host.loop().nanoTime();
       Duration interval = seq == advancedSeq ? IDLE_PAUSE : POSITION_PAUSE;
-      if (seq - advancedSeq < POSITION_ENTRIES && now - advancedNanos < interval.toNanos()) {
+      if (!isScopeDue
+          && seq - advancedSeq < POSITION_ENTRIES
+          && now - advancedNanos < interval.toNanos()) {
         return CompletableFuture.completedFuture(null);
       }
+      isScopeDue = false;
       return sentCommits
           .end(peer)
           .thenAcceptAsync(this::advance, workers)
@@ -237,9 +249,9 @@ public final class CommitRecovery implements ConnectionListener {
               });
     }
 
-    /** Stores the position of the peer's end, unless the peer has learnt of another predecessor. */
+    /** Stores the position of the peer's end, unless the peer lists other commits by now. */
     private void advance(SentPage end) {
-      if (end.predecessors().size() == predecessors.size()) {
+      if (hasSameScope(end)) {
         store(end.position());
       } else {
         firstEnd = null;
@@ -247,7 +259,12 @@ public final class CommitRecovery implements ConnectionListener {
       }
     }
 
+    private boolean hasSameScope(SentPage page) {
+      return page.predecessors().size() == predecessors.size() && page.scope() == scope;
+    }
+
     private Bytes begin(SentPage end) {
+      scope = end.scope();
       predecessors = end.predecessors();
       return end.position();
     }
@@ -309,6 +326,11 @@ public final class CommitRecovery implements ConnectionListener {
 
     private CompletionStage<Boolean> continueAfter(
         SentPage page, Bytes position, Bytes end, boolean isComplete) {
+      if (!hasSameScope(page)) {
+        firstEnd = null;
+        resume();
+        return CompletableFuture.completedFuture(false);
+      }
       if (isComplete) {
         store(page.position());
       }
@@ -344,14 +366,19 @@ public final class CommitRecovery implements ConnectionListener {
     private void store(Bytes position) {
       if (!position.equals(stored())) {
         try (Transaction transaction = database.begin(false)) {
-          transaction.local().put(LocalState.Space.REPLICATOR, key(), position.unsafeArray());
+          LocalState local = transaction.local();
+          byte[] scoped = ("h" + peer + "/").getBytes(StandardCharsets.US_ASCII);
+          local
+              .list(LocalState.Space.REPLICATOR, scoped)
+              .forEach(old -> local.delete(LocalState.Space.REPLICATOR, old.key()));
+          local.put(LocalState.Space.REPLICATOR, key(), position.unsafeArray());
           transaction.commit();
         }
       }
     }
 
     private byte[] key() {
-      return ("h" + peer + (predecessors.isEmpty() ? "" : "/" + predecessors.size()))
+      return ("h" + peer + (predecessors.isEmpty() ? "" : "/" + predecessors.size() + "/" + scope))
           .getBytes(StandardCharsets.US_ASCII);
     }
   }
