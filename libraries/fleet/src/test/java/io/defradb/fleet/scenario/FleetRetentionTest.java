@@ -209,6 +209,31 @@ class FleetRetentionTest {
   }
 
   @Test
+  void givenAFlowThatOnlyGoesUp_whenAnInheritedDocumentIsEvicted_thenItReturnsByFilter() {
+    String yaml =
+        YAML.replace("name: String", "name: String @key n: Int")
+            + "retention: [{collection: Reading, evictAfter: 1m, confirmations: 1}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember old = fleet.join("pump", "device", Map.of());
+    DocId docId = create(old, "a");
+    old.replica().update(READING, docId, "{\"n\":1}");
+    old.replica().update(READING, docId, "{\"n\":2}");
+    create(fleet.join("other", "device", Map.of()), "of another device");
+    fleet.await("the hub has both", () -> names(fleet.hub).size() == 2);
+    SimulatedMember device = fleet.replace(fleet.hub, old);
+    fleet.await("it has joined", () -> device.joined().isDone());
+    fleet.await("it has inherited", () -> names(device).equals(List.of("a")));
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+
+    CompletableFuture<Long> back =
+        device.replication().syncMatching(READING, "{}").toCompletableFuture();
+    fleet.await("the sync has ended", back::isDone);
+
+    assertThat(back.join()).isEqualTo(1);
+    assertThat(readings(device)).singleElement().matches(it -> it.get("n").asInt() == 2);
+  }
+
+  @Test
   void givenAFlowThatOnlyGoesUp_whenAHubIsDown_thenOwnDocumentsReturnByFilterFromTheOther() {
     String yaml =
         YAML.replace("name: String", "name: String @key n: Int")

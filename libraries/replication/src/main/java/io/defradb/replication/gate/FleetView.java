@@ -100,15 +100,16 @@ final class FleetView extends PeerView {
         || entry.seq() <= lastShared.computeIfAbsent(chain, this::lastSharedSeq)
         || mayFetchBack(entry)
         || isWrittenAlike(block, entry)
-        || inheritance().includes(entry)
+        || inherits(entry)
         || (isHub() && entry.origin() instanceof Origin.Remote);
   }
 
-  private Inheritance inheritance() {
+  @Override
+  public boolean inherits(LogEntry entry) {
     if (inheritance == null) {
       inheritance = new Inheritance(this);
     }
-    return inheritance;
+    return inheritance.includes(entry);
   }
 
   /**

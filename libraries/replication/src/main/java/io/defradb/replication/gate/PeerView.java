@@ -112,6 +112,11 @@ public abstract sealed class PeerView permits OpenView, FleetView {
   /** Returns whether the peer may oblige this node to keep a document that it may know of. */
   public abstract boolean mayRelyOn(String collectionId, DocId docId, List<Cid> heads);
 
+  /** Returns whether the peer may fetch a commit because a device that it replaces has made it. */
+  public boolean inherits(LogEntry entry) {
+    return false;
+  }
+
   /** Returns whether the scope lets the peer obtain a stored block. */
   abstract boolean isInScope(Cid block);
 

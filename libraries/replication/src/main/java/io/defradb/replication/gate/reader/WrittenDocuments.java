@@ -22,9 +22,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of the documents that a peer has written, with its own last commits as their heads. A
- * device finds its evicted documents by it although its flow only goes up. The filter is not tested
- * on a document that another node has changed since, because the peer may not learn the values.
+ * A page of the documents that a peer has written or inherits, with its own last commits as their
+ * heads. A device finds its evicted documents by it although its flow only goes up. The filter is
+ * not tested on a document that another node has changed since, because the peer may not learn the
+ * values.
  *
  * @param next the DocID at which the next page begins; {@code null} at the end
  */
@@ -88,7 +89,7 @@ public record WrittenDocuments(List<ChainHeads> documents, @Nullable DocId next)
     for (int i = 0; i < SEARCHED_MAX && !open.isEmpty(); i++) {
       Cid commit = open.remove();
       LogEntry entry = view.transaction().commits().entry(commit).orElse(null);
-      if (entry != null && view.hasContributed(entry)) {
+      if (entry != null && (view.hasContributed(entry) || view.inherits(entry))) {
         own.add(commit);
       } else if (entry != null) {
         entry.heads().stream().filter(seen::add).forEach(open::add);
