@@ -81,6 +81,15 @@ public final class AccountStore {
     write(reason, collection, old, old.minus(Set.copyOf(docIds)));
   }
 
+  /** Removes documents that were added to an entry, also those that it only counts. */
+  public void subtract(Reason reason, String collection, Collection<DocId> docIds) {
+    StoredEntry old = read(reason, collection);
+    if (!docIds.isEmpty() && !old.isAcknowledged()) {
+      List<DocId> named = old.minus(Set.copyOf(docIds)).named();
+      replace(reason, collection, Math.max(named.size(), old.count() - docIds.size()), named);
+    }
+  }
+
   /** Returns the documents that an entry names, also if it is acknowledged. */
   public List<DocId> named(Reason reason, String collection) {
     return read(reason, collection).named();

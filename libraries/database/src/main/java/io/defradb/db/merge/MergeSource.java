@@ -7,11 +7,13 @@ import io.defradb.db.Catalog;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState;
+import io.defradb.db.account.AccountStore;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CommitList;
 import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
@@ -56,7 +58,10 @@ final class MergeSource {
   MergeSource(ApplyContext target, CommitReader stored, LocalState local, CommitDecoder decoder) {
     this.overlay = target.overlay();
     this.catalog = target.catalog();
-    this.pruned = new PrunedBlocks(target.markers());
+    this.pruned =
+        new PrunedBlocks(
+            target.markers(),
+            new AccountStore(local, () -> new LogReader(target.overlay().snapshot())));
     this.stored = stored;
     this.own = target.commits();
     this.local = local;

@@ -1,6 +1,8 @@
 package io.defradb.db.merge;
 
 import io.defradb.dag.Block;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.ForgottenCommits;
@@ -20,12 +22,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrunedBlocks {
   private final Markers markers;
+  private final AccountStore account;
 
   /** The removed blocks of the selected document; {@code null} if none is selected. */
   private @Nullable ForgottenCommits forgotten;
 
-  PrunedBlocks(Markers markers) {
+  PrunedBlocks(Markers markers, AccountStore account) {
     this.markers = markers;
+    this.account = account;
   }
 
   void deselect() {
@@ -97,16 +101,24 @@ final class PrunedBlocks {
    * Records the progress of a returning history, and ends the return once all heads are applied.
    * {@code stages} are the ancestors that are merged next.
    */
-  void advanceReturn(List<Cid> stages, Predicate<Cid> isApplied) {
+  void advanceReturn(CollectionVersion collection, List<Cid> stages, Predicate<Cid> isApplied) {
     ForgottenCommits selected = forgotten;
     if (selected == null || !selected.isReturning()) {
       return;
     }
     Eviction eviction = Objects.requireNonNull(selected.eviction());
     if (eviction.heads().stream().allMatch(isApplied)) {
-      selected.markers().delete(MarkerIndex.EVICTION);
+      endReturn(collection, selected.markers(), eviction);
     } else if (!stages.isEmpty()) {
       selected.markers().put(eviction.withAncestors(stages));
+    }
+  }
+
+  /** Deletes the marker of a document that has returned, and is therefore not lost. */
+  void endReturn(CollectionVersion collection, DocumentMarkers document, Eviction marker) {
+    document.delete(MarkerIndex.EVICTION);
+    if (marker.isLost()) {
+      account.subtract(Reason.KEEPER_LOST, collection.name(), List.of(document.docId()));
     }
   }
 }

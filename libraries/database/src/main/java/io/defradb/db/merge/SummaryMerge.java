@@ -23,7 +23,6 @@ import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.db.marker.HistoryCut;
-import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.summary.CounterSum;
 import io.defradb.db.summary.CounterSums;
 import io.defradb.document.DocId;
@@ -177,7 +176,7 @@ final class SummaryMerge {
         throw ForgottenCommits.of(markers).waitsForKeeper();
       }
       document.applier().logAsReturn(eviction.heads().containsAll(summary.heads()));
-      markers.delete(MarkerIndex.EVICTION);
+      source.pruned().endReturn(collection, markers, eviction);
     }
   }
 

@@ -193,7 +193,7 @@ public final class EvictionAudit {
       }
     }
     var account = new AccountStore(transaction);
-    resolve(account, found);
+    account.subtract(Reason.KEEPER_LOST, collection.name(), found);
     account.add(Reason.KEEPER_LOST, collection.name(), lost);
     if (!lost.isEmpty()) {
       new RetentionRecords(transaction, collection).add(Figure.MISSING_DOCUMENTS, lost.size());
@@ -205,22 +205,6 @@ public final class EvictionAudit {
                   .log("No keeper has documents that this node has evicted"));
     }
     return result;
-  }
-
-  /** Subtracts documents from the lost ones, also those that the entry only counts. */
-  private void resolve(AccountStore account, List<DocId> found) {
-    for (AccountEntry entry : found.isEmpty() ? List.<AccountEntry>of() : account.entries()) {
-      if (entry.reason().equals(Reason.KEEPER_LOST.label())
-          && entry.collection().equals(collection.name())) {
-        List<DocId> named = new ArrayList<>(account.named(Reason.KEEPER_LOST, collection.name()));
-        named.removeAll(Set.copyOf(found));
-        account.replace(
-            Reason.KEEPER_LOST,
-            collection.name(),
-            Math.max(named.size(), entry.count() - found.size()),
-            named);
-      }
-    }
   }
 
   /** Ends a complete pass, and returns whether another one is needed later. */

@@ -166,6 +166,27 @@ class EvictionTest extends RetentionNodes {
   }
 
   @Test
+  void givenLostDocuments_whenOneReturnsBeforeTheNextAudit_thenOnlyTheOtherStaysLost() {
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    DocId found = create(edge, "found");
+    DocId lost = create(edge, "lost");
+    edge.retention().set(READING, evictAfter(10, hub));
+    run(20);
+    hub.kill();
+    hub.disk().restore(copy);
+    hub.start();
+    run(600);
+    assertThat(edge.replication().account().entries()).extracting(AccountEntry::count).contains(2L);
+
+    assertThat(create(hub, "found")).isEqualTo(found); // as a sink repeats its record
+    sync(READING, found);
+    run(600);
+
+    assertThat(edge.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.KEEPER_LOST, READING, 1, List.of(lost)));
+  }
+
+  @Test
   void givenNodesThatNameEachOtherOrAGoNodeAsKeeper_thenNothingIsEvicted() {
     SimulatedNode go = node("go", false);
     push(edge, go);
