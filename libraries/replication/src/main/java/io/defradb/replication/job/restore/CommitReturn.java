@@ -206,7 +206,7 @@ public record CommitReturn(
       }
       applied++;
       if (docId != null) {
-        new LostWrites(database, signers())
+        new LostWrites(database, self, signers())
             .repeat(collection, docId, commit.cid())
             .ifPresent(problem -> replicators.warn(peer, problem));
       }

@@ -33,9 +33,10 @@ import java.util.TreeMap;
  * arrived, and that have lost against them. Such a write is the later one, although its commit is
  * lower.
  *
+ * @param self this node's DID
  * @param signers the DIDs of this node, and of the devices that it replaces
  */
-record LostWrites(Database database, Set<String> signers) {
+record LostWrites(Database database, String self, Set<String> signers) {
   /**
    * Writes the lost values of a document again, in one new commit.
    *
@@ -118,13 +119,17 @@ record LostWrites(Database database, Set<String> signers) {
             .toList();
     return heads.size() > 1 && others.size() == 1
         ? Optional.of(others.get(0))
-            .filter(
-                head ->
-                    commits
-                        .entry(head)
-                        .filter(entry -> !(entry.origin() instanceof Origin.Remote))
-                        .isPresent())
+            .filter(head -> commits.entry(head).filter(this::isLocal).isPresent())
         : Optional.empty();
+  }
+
+  /**
+   * Returns whether this node has made a commit and never lost it. If it has evicted the document
+   * before the lost commits arrived, the commit has come back from a keeper with them.
+   */
+  private boolean isLocal(LogEntry entry) {
+    return !(entry.origin() instanceof Origin.Remote)
+        || (entry.kind() == LogEntry.Kind.RETURN && self.equals(entry.signer()));
   }
 
   /**
@@ -132,7 +137,7 @@ record LostWrites(Database database, Set<String> signers) {
    * as {@code tip}, must have come with it.
    */
   private boolean hasReturned(LogEntry entry, LogEntry tip) {
-    return entry.origin() instanceof Origin.Remote
+    return !isLocal(entry)
         && ((entry.signer() != null && signers.contains(entry.signer()))
             || ((entry.signer() == null || entry.signer().equals(tip.signer()))
                 && entry.origin().equals(tip.origin())

@@ -1,0 +1,82 @@
+package io.defradb.fleet.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.document.DocId;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.testing.SimulatedDisk;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Tests the writes of a device that was restored from an older copy. */
+class RestoredDeviceTest {
+  private static final String YAML =
+      """
+      name: plants
+      schema: "type Pump { name: String @key state: String }"
+      flows: [{collection: Pump, direction: up}]
+      """;
+
+  private static DocId create(SimulatedMember node, String name, String state) {
+    return node.replica()
+        .create(
+            "Pump",
+            "{\"name\":\"%s\",\"state\":\"%s\"}".formatted(name, state),
+            EncryptionChoice.NONE);
+  }
+
+  private static List<String> states(SimulatedMember node) {
+    return node.replica().state().getOrDefault("Pump", Set.of()).stream()
+        .map(it -> it.get("state").asText())
+        .toList();
+  }
+
+  /** Lets the hub receive a history of four commits. */
+  private static void run(SimulatedFleet fleet, SimulatedMember device) {
+    DocId docId = create(device, "p", "starting");
+    for (String state : List.of("slow", "fast", "running")) {
+      device.replica().update("Pump", docId, "{\"state\":\"%s\"}".formatted(state));
+    }
+    fleet.await("the hub has it", () -> states(fleet.hub).contains("running"));
+  }
+
+  @Test
+  void givenAWriteEvictedWithAnotherHub_whenTheLostCommitsReturn_thenItWins() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML
+                + """
+                hubs: [{name: hub-a}, {name: hub-b}]
+                retention: [{collection: Pump, evictAfter: 2s, confirmations: 1}]
+                """,
+            true);
+    SimulatedMember hub = fleet.hub;
+    SimulatedMember second = fleet.joinHub("hub-b");
+    SimulatedMember device = fleet.join("pump", "", Map.of());
+    fleet.run(Duration.ofMinutes(1));
+    SimulatedDisk.Copy copy = device.disk().copy();
+    second.kill();
+    run(fleet, device);
+    hub.kill();
+    device.kill();
+    device.disk().restore(copy);
+    second.start();
+    device.start();
+    create(device, "p", "alarm");
+    fleet.await("it is evicted", () -> states(device).isEmpty());
+
+    hub.start();
+    second.kill();
+    fleet.run(Duration.ofMinutes(1));
+    second.start();
+    fleet.run(Duration.ofMinutes(5));
+
+    assertThat(states(hub)).containsExactly("alarm");
+  }
+}
