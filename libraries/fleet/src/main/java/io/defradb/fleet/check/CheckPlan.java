@@ -182,6 +182,8 @@ final class CheckPlan {
     MemberReport report = member.report();
     if (member.state() == State.CLONED) {
       skip(member.name(), hub.name, name, Cause.FAILED, "two running nodes use the member's key");
+    } else if (report != null && report.description() > state.descriptionNumber()) {
+      skip(member.name(), hub.name, name, Cause.FAILED, "this node lacks the member's description");
     } else if (collection == null
         || (report != null
             && report.description() < state.descriptionNumber()

@@ -4,6 +4,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.event.EventBus;
+import io.defradb.fleet.rollout.ManagedNames;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
@@ -26,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -275,11 +278,13 @@ public final class Flows implements AutoCloseable {
                     .filter(hub -> !new PushProgress(transaction, hub).filters().isEmpty()))
             .map(Optional::of)
             .toList();
+    Set<String> shared = new TreeSet<>(current.shared());
+    shared.addAll(ManagedNames.read(transaction.local()).types());
     return Optional.of(
         new Destinations(
             current.linksAll() ? Destinations.Kind.HUB : Destinations.Kind.DEVICE,
             current.pushed(),
-            current.shared(),
+            shared,
             peers.isEmpty() && !current.linksAll() ? List.of(Optional.empty()) : peers));
   }
 

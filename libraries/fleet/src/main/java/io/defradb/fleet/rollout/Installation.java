@@ -30,7 +30,7 @@ record Installation(
 
   SchemaImport.Result run(SchemaImport types, Principal principal) {
     ManagedNames before = ManagedNames.read(transaction.local());
-    ManagedNames after = ManagedNames.of(definitions);
+    ManagedNames after = before.next(definitions);
     var validator = new ViewValidator(catalog);
     var views = new ViewInstaller(transaction, before.views());
     views.removeExcept(after.views());

@@ -15,11 +15,17 @@ import java.util.stream.Stream;
 /**
  * The indexes and views that the last applied description gave a database. Only these are removed
  * when a later description omits them; a member's own indexes and views stay.
+ *
+ * @param types the types of all applied descriptions. A hub that never got a description can apply
+ *     a later file without its types, and their writes must then not pass for local data
  */
-record ManagedNames(Set<String> indexes, Set<String> views) {
+public record ManagedNames(Set<String> indexes, Set<String> views, Set<String> types) {
   private static final byte[] KEY = {'o'};
 
-  static ManagedNames of(Definitions definitions) {
+  /** Returns the names after a further description. */
+  ManagedNames next(Definitions definitions) {
+    Set<String> types = new TreeSet<>(this.types);
+    definitions.active().forEach(type -> types.add(type.name()));
     Set<String> indexes = new TreeSet<>();
     definitions
         .active()
@@ -28,13 +34,14 @@ record ManagedNames(Set<String> indexes, Set<String> views) {
     definitions
         .views()
         .forEach(view -> new SdlReader().read(view.sdl()).forEach(it -> views.add(it.name())));
-    return new ManagedNames(indexes, views);
+    return new ManagedNames(indexes, views, types);
   }
 
-  static ManagedNames read(LocalState local) {
+  /** Returns the stored names; none before the first description. */
+  public static ManagedNames read(LocalState local) {
     byte[] stored = local.get(LocalState.Space.FLEET, KEY);
     List<String> lines = stored == null ? List.of() : Bytes.wrap(stored).toUtf8().lines().toList();
-    return new ManagedNames(after("index ", lines), after("view ", lines));
+    return new ManagedNames(after("index ", lines), after("view ", lines), after("type ", lines));
   }
 
   /** Identifies an index by its effect, because its name can differ between members. */
@@ -48,8 +55,11 @@ record ManagedNames(Set<String> indexes, Set<String> views) {
 
   void write(LocalState local) {
     String lines =
-        Stream.concat(
-                indexes.stream().map(it -> "index " + it), views.stream().map(it -> "view " + it))
+        Stream.of(
+                indexes.stream().map(it -> "index " + it),
+                views.stream().map(it -> "view " + it),
+                types.stream().map(it -> "type " + it))
+            .flatMap(each -> each)
             .collect(Collectors.joining("\n"));
     local.put(LocalState.Space.FLEET, KEY, Bytes.utf8(lines).toArray());
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.fleet.Confirmation;
+import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
@@ -155,6 +156,39 @@ class DescriptionOrderTest {
 
     fleet.await("the other hub has it", () -> isInForce(hub, file("", "")));
     assertThat(report(hub).notes()).isEmpty();
+  }
+
+  @Test
+  void givenATypeThatOnlyADeadHubRolledOut_thenNoCheckIsEqualAndItsWritesAreWithheld() {
+    String withAlarms =
+        file("", ", {collection: Alarm, direction: up}")
+            .replace("type Price", "type Alarm { level: Int } type Price");
+    SimulatedMember dead = fleet.joinHub("hub-b");
+    SimulatedMember pump = fleet.join("pump", "", Map.of());
+    hub.kill();
+    apply(dead, withAlarms);
+    fleet.await("the device has it", () -> report(pump).description() == 2);
+    dead.kill();
+    pump.kill();
+    hub.start();
+    hub.fleet().revoke("hub-b", true, Confirmation.GIVEN);
+    pump.start();
+    fleet.run(Duration.ofSeconds(30));
+
+    var check = hub.fleet().check(FleetCheck.Request.ALL).toCompletableFuture();
+    fleet.await("the check has ended", check::isDone);
+    assertThat(check.join().result()).isEqualTo(FleetCheck.Result.UNVERIFIED);
+
+    apply(hub, file("unit: String", ""));
+    fleet.run(Duration.ofSeconds(30));
+    pump.replica().create("Alarm", "{\"level\":1}", EncryptionChoice.NONE);
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(find(hub, "pump").orElseThrow().report().problems())
+        .anyMatch(problem -> problem.contains("1 document of Alarm are withheld (no_flow)"));
+
+    apply(hub, withAlarms.replace("value: Int", "value: Int unit: String"));
+    fleet.awaitState(hub, "pump", State.OK);
+    assertThat(hub.replica().state().get("Alarm")).hasSize(1);
   }
 
   @Test
