@@ -17,6 +17,9 @@ import io.defradb.db.summary.CounterSum;
 import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
+import io.defradb.fleet.Confirmation;
+import io.defradb.fleet.FleetCheck;
+import io.defradb.fleet.MemberChange;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -31,7 +34,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A hub that was restored from an older copy agrees with its devices again. */
 class RestoredHubTest {
@@ -110,6 +116,52 @@ class RestoredHubTest {
 
     fleet.await("the hub has its writes", () -> total(hub) == 17);
     assertThat(readings(hub)).isEqualTo(readings(panel));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"both, label", "down, label", "both, flow", "down, flow"})
+  void givenLostWritesThatHaveLeftTheFlowOfTheirOnlyHolder_thenTheyReturn(
+      String direction, String changed) {
+    String yaml =
+        YAML.substring(0, YAML.indexOf("roles:"))
+            + "flows: [{collection: Reading, direction: %s, filter: 'site = ${label.site}'}]"
+                .formatted(direction);
+    var sites = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = sites.join("pump", "device", Map.of("site", "north"));
+    String json = "{\"name\":\"%s\",\"site\":\"north\",\"total\":1}";
+    List<DocId> old =
+        Stream.of("kept", "updated", "deleted")
+            .map(
+                it ->
+                    sites.hub.replica().create(READING, json.formatted(it), EncryptionChoice.NONE))
+            .toList();
+    sites.await("the device has them", () -> readings(device).size() == 3);
+    SimulatedDisk.Copy copy = sites.hub.disk().copy();
+    create(sites.hub);
+    sites.hub.replica().update(READING, old.get(1), "{\"total\":2}");
+    sites.hub.replica().delete(READING, old.get(2));
+    var written = readings(sites.hub);
+    sites.await("the device has the writes", () -> readings(device).equals(written));
+    if (changed.equals("label")) {
+      var change = new MemberChange("pump", "", Map.of("site", "south"), Set.of());
+      sites.hub.fleet().change(change, Confirmation.GIVEN);
+    } else {
+      SimulatedFleet.apply(sites.hub, yaml.replace("site = ${label.site}", "note = ${name}"));
+    }
+    sites.run(Duration.ofSeconds(30));
+    var check = sites.hub.fleet().check(FleetCheck.Request.ALL).toCompletableFuture();
+    sites.await("the check has ended", check::isDone);
+    assertThat(check.join().comparisons())
+        .extracting(FleetCheck.Comparison::result)
+        .containsExactly(FleetCheck.Result.EQUAL);
+
+    sites.hub.kill();
+    sites.hub.disk().restore(copy);
+    sites.hub.start();
+    sites.run(Duration.ofMinutes(3));
+
+    assertThat(readings(sites.hub)).isEqualTo(written);
+    sites.awaitState(sites.hub, "pump", MemberStatus.State.OK);
   }
 
   @Test

@@ -93,7 +93,7 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
               filtersWrites
                   ? commits.findOutsideFilter(request.cid(), PeerSession.this::filter)
                   : Optional.empty();
-          if (outside.isPresent()) {
+          if (outside.isPresent() && !isInFiltersOfSigners(commits, request.cid())) {
             throw rejections.ofFilter(request, outside.get());
           }
         }
@@ -103,9 +103,31 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
     /** Returns the commits that their own authors must justify. */
     private List<? extends OfferedCommit> uncovered(
         OfferedCommits commits, CollectionVersion collection) {
-      if (!admission.onlyReturns(peer, collection)) {
-        return commits.list();
+      return admission.onlyReturns(peer, collection) ? withoutBeginnings(commits) : commits.list();
+    }
+
+    /**
+     * Returns whether the commits pass the filters if the beginning of a new document counts as the
+     * work of the signer above it. A device can then return a document that has left its own flow.
+     */
+    private boolean isInFiltersOfSigners(OfferedCommits commits, Cid tip) {
+      List<? extends OfferedCommit> above = withoutBeginnings(commits);
+      if (above.isEmpty()
+          || above.size() == commits.list().size()
+          || above.stream().anyMatch(commit -> commit.author() == null)) {
+        return false;
       }
+      String creator = above.get(0).author();
+      return commits
+          .findOutsideFilter(
+              tip,
+              (collection, origin, signer) ->
+                  filter(collection, origin, origin == null && signer == null ? creator : signer))
+          .isEmpty();
+    }
+
+    /** Omits the commits that begin a new document below another commit. */
+    private List<? extends OfferedCommit> withoutBeginnings(OfferedCommits commits) {
       Set<Cid> parents = new HashSet<>();
       commits.list().forEach(commit -> parents.addAll(commit.block().heads()));
       return commits.list().stream()

@@ -300,6 +300,14 @@ public abstract sealed class PeerView permits OpenView, FleetView {
   }
 
   /**
+   * Returns whether the peer may learn that this node has a commit which the peer names, although
+   * it may no longer read the document. Nobody can guess the CID of a signed commit.
+   */
+  public boolean mayConfirm(LogEntry entry) {
+    return entry.signer() != null && sharesRights();
+  }
+
+  /**
    * Returns the encryption keys that the peer may obtain, in the order of {@code links}. Throws
    * BLOCK_NOT_FOUND if any key is missing, because another peer may have all of them.
    *

@@ -114,7 +114,10 @@ final class ShownDocuments {
       return new State(Holding.NOT_ALL, Presence.ERASED, List.of(), false, false, false, age);
     }
     Holding holding =
-        copy.holding(named.heads(), this::mayKnow, view.mayKnowRemoved(collection, docId));
+        copy.holding(
+            named.heads(),
+            entry -> mayKnow(entry) || view.mayConfirm(entry),
+            view.mayKnowRemoved(collection, docId));
     List<Cid> heads = shownHeads(docId, copy);
     if (holding == Holding.ALL
         && !named.heads().isEmpty()

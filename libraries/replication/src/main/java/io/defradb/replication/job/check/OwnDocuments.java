@@ -35,6 +35,7 @@ final class OwnDocuments {
   private final Scope sent;
   private final Scope received;
   private final boolean hasMarkers;
+  private final boolean isAuthority;
 
   /** How far the peer should have one of this node's documents. */
   enum Duty {
@@ -74,6 +75,7 @@ final class OwnDocuments {
     this.listing = view.listing(collection, true);
     this.sent = scope(expected.sent());
     this.received = scope(expected.received());
+    this.isAuthority = context.rules().members().isAuthority(view.peer());
     // No filter can be tested on an evicted document. A keeper has confirmed it, though.
     this.hasMarkers =
         sent.isWhole()
@@ -114,7 +116,8 @@ final class OwnDocuments {
             collection.versionId(),
             sent.filter(),
             pulled.filter(),
-            Boolean.toString(hasMarkers));
+            Boolean.toString(hasMarkers),
+            Boolean.toString(expected.isFlow() && isAuthority));
     return new HeadSelection(
         collection,
         viewer,
@@ -128,7 +131,25 @@ final class OwnDocuments {
     var copy = new Copy(transaction, collection, docId);
     return copy.presence() == Presence.EVICTED
         ? hasMarkers
-        : sent.lastSharedSeq(docId) > 0 && copy.receivedHeads().size() < copy.heads().size();
+        : (sent.lastSharedSeq(docId) > 0 && copy.receivedHeads().size() < copy.heads().size())
+            || !leftHeads(copy).isEmpty();
+  }
+
+  /**
+   * Returns the received heads of a document outside the flows, of which a restored hub may have no
+   * copy. A hub confirms unsigned commits only to a device that writes the collection.
+   */
+  private List<Cid> leftHeads(Copy copy) {
+    if (!expected.isFlow() || !isAuthority) {
+      return List.of();
+    }
+    return copy.receivedHeads().stream()
+        .filter(head -> !expected.sent().isEmpty() || isSigned(head))
+        .toList();
+  }
+
+  private boolean isSigned(Cid commit) {
+    return transaction.commits().entry(commit).filter(it -> it.signer() != null).isPresent();
   }
 
   /** Returns whether a policy lets the peer see a document. */
@@ -186,7 +207,10 @@ final class OwnDocuments {
         duty = isPushed(docId) ? Duty.FULL : Duty.IF_STORED;
       } else if (isReceived) {
         heads = copy.receivedHeads();
-        duty = context.rules().members().isAuthority(view.peer()) ? Duty.UNSENT : Duty.NONE;
+        duty = isAuthority ? Duty.UNSENT : Duty.NONE;
+      } else {
+        heads = leftHeads(copy);
+        duty = heads.isEmpty() ? Duty.NONE : Duty.UNSENT;
       }
     }
     Instant now = context.clock().instant();
