@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountEntry;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.PeerStatus;
@@ -187,6 +188,34 @@ class RestoredNodeTest {
 
     assertThat(value(edge, "_deleted")).isEqualTo("true");
     assertThat(status().lastFailure()).contains("did not win", "deleted", turbine.text());
+  }
+
+  @Test
+  void givenACopyWithAnUndeliveredDocument_whenItsLostDeletionReturns_thenNothingIsLost() {
+    begin(Proof.SIGNED, false);
+    DocId docId = create(edge, "Turbine", "{\"serial\":\"t-8\"}");
+    copy = edge.disk().copy();
+    run(5);
+    edge.replica().delete("Turbine", docId);
+    restore();
+    run(60);
+
+    assertThat(edge.replica().state()).isEqualTo(hub.replica().state());
+    assertThat(edge.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenALostDeletion_whenAnEqualDocumentIsCreatedSince_thenTheAccountHasIt() {
+    begin(Proof.SIGNED, false);
+    DocId docId = create(edge, "Turbine", "{\"serial\":\"t-8\"}");
+    edge.replica().delete("Turbine", docId);
+    restore();
+    create(edge, "Turbine", "{\"serial\":\"t-8\"}");
+    run(60);
+
+    assertThat(edge.replication().account().entries())
+        .singleElement()
+        .returns(List.of(docId.text()), AccountEntry::samples);
   }
 
   @Test

@@ -326,6 +326,7 @@ public final class CommitRecovery implements ConnectionListener {
 
     private CompletionStage<Boolean> continueAfter(
         SentPage page, Bytes position, Bytes end, boolean isComplete) {
+      new ReturnedDeletions(database, startSeq).resolve(page.commits());
       if (!hasSameScope(page)) {
         firstEnd = null;
         resume();
