@@ -209,7 +209,14 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
 
   @Override
   public Optional<PeerId> signingMember(String did) {
-    return records.state().flatMap(state -> directory.findSigner(state, did)).map(Member::peer);
+    return records
+        .state()
+        .flatMap(
+            state ->
+                directory
+                    .findSigner(state, did)
+                    .map(Member::peer)
+                    .or(() -> state.revocations().findKeptSigner(did)));
   }
 
   @Override

@@ -4,7 +4,10 @@ import io.defradb.fleet.signed.Revocation;
 import io.defradb.fleet.signed.Signed;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The revoked members of a fleet. Immutable. */
@@ -16,13 +19,19 @@ public final class Revocations {
 
   private final RecordSet<Revocation> records;
   private final Set<String> rejectedSigners = new HashSet<>();
-  private final Set<String> keptSigners = new HashSet<>();
+  private final Map<String, PeerId> keptSigners = new HashMap<>();
 
   private Revocations(RecordSet<Revocation> records) {
     this.records = records;
     for (Signed<Revocation> each : records.all()) {
-      if (!each.value().did().isEmpty()) {
-        (each.value().keepsCommits() ? keptSigners : rejectedSigners).add(each.value().did());
+      Revocation revocation = each.value();
+      if (revocation.did().isEmpty()) {
+        continue;
+      }
+      if (revocation.keepsCommits()) {
+        keptSigners.put(revocation.did(), revocation.peer());
+      } else {
+        rejectedSigners.add(revocation.did());
       }
     }
   }
@@ -51,7 +60,12 @@ public final class Revocations {
 
   /** Returns whether an identity belongs to a revoked member. */
   public boolean containsSigner(String did) {
-    return rejectedSigners.contains(did) || keptSigners.contains(did);
+    return rejectedSigners.contains(did) || keptSigners.containsKey(did);
+  }
+
+  /** Returns the revoked member with an identity, if its commits are kept. */
+  public Optional<PeerId> findKeptSigner(String did) {
+    return Optional.ofNullable(keptSigners.get(did));
   }
 
   public Collection<Signed<Revocation>> all() {

@@ -150,6 +150,23 @@ class FleetFieldsTest {
   }
 
   @Test
+  void givenADocumentOfADeadHubThatOnlyDevicesHave_whenItsCommitsAreKept_thenItArrives() {
+    fleet.hub.kill();
+    DocId bob = create(hubB, "Bob", "punctual");
+    fleet.await("a device has it", () -> shown(kiosk, "name").contains("Bob"));
+    hubB.kill();
+    office.kill();
+    kiosk.kill();
+    fleet.hub.start();
+    fleet.hub.fleet().revoke("hub-b", true);
+    kiosk.start();
+
+    fleet.await("the hub has it", () -> shown(fleet.hub, "name").contains("Bob"));
+    assertThat(SimulatedStaff.review(fleet.hub, Principal.ANONYMOUS, bob)).isEmpty();
+    fleet.await("nothing is withheld", () -> kiosk.replication().account().isEmpty());
+  }
+
+  @Test
   void givenANewProtectedField_whenItIsRolledOut_thenOnlyPermittedMembersShowIt() {
     kiosk.stop();
     SimulatedFleet.apply(
