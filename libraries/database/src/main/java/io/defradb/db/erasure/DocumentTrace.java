@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a node's store shows about the way of a document, before the document is erased.
+ * Records how a document has reached a node, before the document is erased.
  *
  * @param firstSeq the log entry before which the node did not have the document; 0 if it is unknown
  * @param firstSender the ID of the peer that has delivered that entry; empty for this node

@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a node's store shows about the documents of an order, before they are erased.
+ * Records how the documents of an order have reached a node, before they are erased.
  *
  * @param documents the documents that this node has had or may have had, and for its own order all
  * @param hasOthers whether the order also names documents that this node cannot have had

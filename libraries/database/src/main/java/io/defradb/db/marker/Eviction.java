@@ -30,7 +30,7 @@ public record Eviction(
     boolean isDelivered,
     Custody custody,
     boolean isCopy) {
-  /** What is known about the keepers' copies. The ordinals are stored. */
+  /** The known state of the keepers' copies. The ordinals are stored. */
   public enum Custody {
     KEPT,
     /** The keepers that have responded lack the heads, and others have not responded. */

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class FeedStateTest {
   private final KeyValueStore store = new MemoryStore();
 
-  /** The same store after an opening that has found writes missing. */
+  /** Represents a store whose opening has found writes missing. */
   private final KeyValueStore shortened =
       new KeyValueStore() {
         @Override

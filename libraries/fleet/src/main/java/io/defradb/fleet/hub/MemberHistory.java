@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the hubs remember of a device, a hub or a listed peer, also after it has left the fleet. Two
+ * The hubs' record of a device, a hub or a listed peer, kept also after it has left the fleet. Two
  * records of one member merge to the same result in any order.
  *
  * @param grants all documents that the member was ever allowed to read or write

@@ -48,7 +48,7 @@ record MemberRetention(Retention retention, FleetStore store) {
     }
     Map<String, RetentionPolicy> current = retention.policies();
     for (String collection : description.collections()) {
-      // What an earlier rule has evicted stays with the hubs, too.
+      // Documents that an earlier rule has evicted stay with the hubs, too.
       if (rules.containsKey(collection)
           || (retention.hasKeepers(collection)
               && (managed.contains(collection) || !current.containsKey(collection)))) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What one node's log has reported. It goes back when the node's disk does. */
+/** Records the entries of one node's log. It is restored together with the node's disk. */
 public final class Journal {
   private final Map<Cid, Arrival> commits = new HashMap<>();
   private final Map<DocId, Long> erasures = new TreeMap<>();

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What the operator wants: the types, flows, hubs and retention rules. Features change it. */
+/** The types, flows, hubs and retention rules that the operator wants. Features change them. */
 public final class Setup {
   public static final List<String> SITES = List.of("north", "south");
 

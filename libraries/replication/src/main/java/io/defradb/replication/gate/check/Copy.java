@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** What this node holds of one document, or of a collection's own commits, in one snapshot. */
+/** This node's copy of one document, or of a collection's own commits, in one snapshot. */
 public final class Copy {
   private final Transaction transaction;
   private final DocId docId;

@@ -39,7 +39,7 @@ public record Inquiry(String filter, @Nullable Bytes position, List<ChainHeads> 
   }
 
   /**
-   * What a peer holds of one document. A document outside the asking node's view looks absent.
+   * The state of one document on a peer. A document outside the asking node's view looks absent.
    *
    * @param holding whether the peer has the heads that the node has named
    * @param heads the newest commits that the node may see

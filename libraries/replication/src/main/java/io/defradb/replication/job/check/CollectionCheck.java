@@ -65,7 +65,7 @@ final class CollectionCheck {
   private long named;
   private boolean hasNewLoss;
 
-  /** What a check reads before it compares. */
+  /** The state that a check reads before it compares. */
   private record Start(@Nullable Cid since, OtherKeepers keepers) {}
 
   CollectionCheck(

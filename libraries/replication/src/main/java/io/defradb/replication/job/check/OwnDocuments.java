@@ -48,7 +48,7 @@ final class OwnDocuments {
   }
 
   /**
-   * What this node holds of a document before it asks the peer.
+   * The state of a document on this node, before the node asks the peer.
    *
    * @param named the heads that the peer may learn
    * @param isComplete whether these are all heads

@@ -53,7 +53,7 @@ public final class SelfChecks implements ConnectionListener {
 
   private static final int FREE_DOCUMENTS = 500;
 
-  /** With 1,000 devices, a hub then spends about a tenth of one core on their checks. */
+  /** Limits the checks of 1,000 devices to about a tenth of one core of their hub. */
   private static final int PAUSE_PER_TIME = 10_000;
 
   /** Naming a document takes about 60 bytes, so checks add under 2 kB per hour to a link. */

@@ -23,7 +23,7 @@ public interface RemovedHistory {
   /** Records that an ancestor of a returning document's heads is merged first. */
   void noteAncestor(CollectionVersion collection, DocId docId, Cid commit);
 
-  /** What a keeper has found out about the blocks of a fetch. */
+  /** A keeper's findings about the blocks of a fetch. */
   enum Verdict {
     /** The fetched blocks can be merged. */
     NONE,
