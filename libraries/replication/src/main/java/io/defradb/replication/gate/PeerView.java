@@ -401,24 +401,10 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     DocId docId = entry.docId();
     return hasContributed(entry)
         || (docId != null
-            && entry.signer() == null
             && collection(LoggedCollection.id(transaction, entry))
-                .filter(it -> beginsKey(it, entry) && mayWrite(it, docId))
+                .filter(it -> it.identity().hasKey() && Inheritance.isShared(it, entry))
+                .filter(it -> mayWrite(it, docId))
                 .isPresent());
-  }
-
-  /** Returns whether a commit has only a key, or only the initial values of counters. */
-  private static boolean beginsKey(CollectionVersion collection, LogEntry entry) {
-    return collection.identity().hasKey()
-        && (entry.height() == 1
-            || (entry.height() == 2
-                && entry.fields().stream()
-                    .allMatch(
-                        name ->
-                            collection
-                                .field(name)
-                                .filter(it -> it.crdt().isCounter())
-                                .isPresent())));
   }
 
   boolean hasSigned(LogEntry entry) {
