@@ -206,7 +206,7 @@ public final class Logins implements LoginCheck {
               .toList();
       boolean isKnown = !roles.isEmpty() || key != null || isConnector(node, login.principal());
       return isKnown
-          ? new CollectionRights.Listed(union(roles, Role::read), union(roles, Role::write))
+          ? CollectionRights.of(union(roles, Role::read), union(roles, Role::write))
           : null;
     }
   }

@@ -12,7 +12,23 @@ public interface CollectionRights {
   /** The name that stands for every collection. */
   String EVERY = "*";
 
-  CollectionRights ALL = new Listed(Set.of(EVERY), Set.of(EVERY));
+  CollectionRights ALL =
+      new CollectionRights() {
+        @Override
+        public boolean mayRead(String collection) {
+          return true;
+        }
+
+        @Override
+        public boolean mayWrite(String collection) {
+          return true;
+        }
+      };
+
+  /** Returns the rights to the collections with these names. */
+  static CollectionRights of(Set<String> read, Set<String> write) {
+    return read.equals(Set.of(EVERY)) && write.equals(read) ? ALL : new Listed(read, write);
+  }
 
   boolean mayRead(String collection);
 

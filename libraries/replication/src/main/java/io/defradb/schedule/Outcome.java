@@ -18,10 +18,20 @@ public sealed interface Outcome {
   Outcome RETRY = failed(null);
 
   /** The run has succeeded. The next one starts after {@code delay}, or earlier on request. */
-  record Repeat(Duration delay) implements Outcome {}
+  record Repeat(Duration delay) implements Outcome {
+    @Override
+    public CompletionStage<Outcome> now() {
+      return CompletableFuture.completedFuture(this);
+    }
+  }
 
   /** The run has succeeded. The next one needs a request, and waits for {@code length}. */
-  record Pause(Duration length) implements Outcome {}
+  record Pause(Duration length) implements Outcome {
+    @Override
+    public CompletionStage<Outcome> now() {
+      return CompletableFuture.completedFuture(this);
+    }
+  }
 
   /**
    * The run has failed, and is repeated after the backoff.
@@ -32,6 +42,11 @@ public sealed interface Outcome {
     public Failed {
       cause = Causes.ofNullable(cause);
     }
+
+    @Override
+    public CompletionStage<Outcome> now() {
+      return CompletableFuture.completedFuture(this);
+    }
   }
 
   /** The run was one step of an attempt whose result is open, so the backoff stays as it is. */
@@ -39,15 +54,21 @@ public sealed interface Outcome {
     /** The next step starts as soon as the backoff allows it. */
     CONTINUE,
     /** The next step needs a request. */
-    WAIT
+    WAIT;
+
+    @Override
+    public CompletionStage<Outcome> now() {
+      return CompletableFuture.completedFuture(this);
+    }
   }
 
   static Outcome failed(@Nullable Throwable cause) {
     return new Failed(cause, Duration.ZERO);
   }
 
-  /** Returns this outcome as a completed stage. */
-  default CompletionStage<Outcome> now() {
-    return CompletableFuture.completedFuture(this);
-  }
+  /**
+   * Returns this outcome as a completed stage. A default method would make each subtype initialize
+   * this interface, whose constants initialize the subtypes, so two threads could deadlock.
+   */
+  CompletionStage<Outcome> now();
 }

@@ -16,6 +16,7 @@ import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.FleetRules;
 import io.defradb.replication.gate.Members;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
@@ -73,7 +74,7 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
 
   /** Returns the rules of the fleet, or the open ones while the node belongs to none. */
   public PeerRules rules() {
-    return isJoining || records.state().isPresent() ? rules : PeerRules.OPEN;
+    return isJoining || records.state().isPresent() ? rules : OpenRules.DEFAULT;
   }
 
   Optional<Pair> pair(PeerId id) {

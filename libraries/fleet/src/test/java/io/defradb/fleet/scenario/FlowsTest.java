@@ -19,7 +19,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.security.plain.PlainSecurity;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
-import io.defradb.replication.gate.PeerRules;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
@@ -90,7 +90,7 @@ class FlowsTest {
               process.workers(),
               new ReplicationSettings(
                   null, List.of(Duration.ofMinutes(30)), new PeerPolicy(null, false, false)),
-              () -> PeerRules.OPEN,
+              () -> OpenRules.DEFAULT,
               key,
               new SimulatedRetention(process, replica, clock, new Random(1)).served,
               clock,

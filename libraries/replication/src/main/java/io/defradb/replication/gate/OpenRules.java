@@ -10,6 +10,10 @@ import io.defradb.replication.Sharing;
  */
 public record OpenRules(Sharing sharing, Admission admission, FlowSettings flows)
     implements PeerRules {
+  /** Shares every collection with every peer, as far as policies allow. */
+  public static final PeerRules DEFAULT =
+      new OpenRules(Sharing.ALL, Admission.OPEN, FlowSettings.DEFAULT);
+
   @Override
   public Members members() {
     return Members.NONE;

@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * join a fleet while it runs, so get them from {@link Views#rules} for each decision. Thread-safe.
  */
 public interface PeerRules {
-  /** Shares every collection with every peer, as far as policies allow. */
-  PeerRules OPEN = new OpenRules(Sharing.ALL, Admission.OPEN, FlowSettings.DEFAULT);
-
   /** The peers that may learn of a commit without a request. */
   enum Audience {
     /** Gossip may carry the commit with its values, and the DHT may name it. */

@@ -4,7 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Problem;
-import io.defradb.replication.gate.PeerRules;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.replication.gate.scope.Scopes;
@@ -50,7 +50,7 @@ public interface PlainTarget extends PushTarget {
   default Views views() {
     return new Views(
         "",
-        () -> PeerRules.OPEN,
+        () -> OpenRules.DEFAULT,
         new Scopes(FilterCompiler.UNSUPPORTED::compile),
         PushProgress::new);
   }

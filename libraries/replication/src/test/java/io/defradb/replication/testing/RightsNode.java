@@ -30,7 +30,7 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.Admission;
 import io.defradb.replication.gate.FleetRules;
 import io.defradb.replication.gate.Members;
-import io.defradb.replication.gate.PeerRules;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerPolicy;
 import io.defradb.replication.service.PeerServices;
@@ -128,7 +128,7 @@ public final class RightsNode implements Sharing, Admission, FlowSettings, Membe
                 ReplicationSettings.Topics.DEFAULT,
                 List.of(Duration.ofSeconds(2)),
                 new PeerPolicy(identity, true, false)),
-            () -> isMember ? new FleetRules(this, this, this, this) : PeerRules.OPEN,
+            () -> isMember ? new FleetRules(this, this, this, this) : OpenRules.DEFAULT,
             key,
             new SimulatedRetention(process, replica, clock, new Random(1)).served,
             clock,

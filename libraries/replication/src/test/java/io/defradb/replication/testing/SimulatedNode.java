@@ -35,6 +35,7 @@ import io.defradb.replication.PeerInfo;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.Replication;
 import io.defradb.replication.ReplicatorTarget;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.job.provider.BlockProviders;
 import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
@@ -93,7 +94,7 @@ public class SimulatedNode {
   /** The current process, also if its start has failed before the services were created. */
   private @Nullable SimulatedProcess started;
 
-  private Supplier<PeerRules> rules = () -> PeerRules.OPEN;
+  private Supplier<PeerRules> rules = () -> OpenRules.DEFAULT;
   private boolean isForgetting;
   private @Nullable SimulatedRetention background;
 

@@ -5,6 +5,7 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +22,7 @@ public final class SiteNotes {
       "type Note { site: String, text: String, stars: Int @crdt(type: pncounter) }";
 
   /** The rules of a node outside a fleet. */
-  public static final Supplier<PeerRules> OPEN = () -> PeerRules.OPEN;
+  public static final Supplier<PeerRules> OPEN = () -> OpenRules.DEFAULT;
 
   public final MemoryHosts hosts = new MemoryHosts(5);
   private final Map<SimulatedNode, ByteArrayOutputStream> sent = new HashMap<>();

@@ -5,6 +5,7 @@ import io.defradb.db.merge.Replica;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.protocol.gossipsub.NoopPubSub;
 import io.defradb.replication.gate.Gate;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.scope.Scopes;
@@ -20,7 +21,7 @@ public final class TestGates {
 
   /** Returns a gate to which every peer proves the same identity. */
   public static Gate of(Replica replica, Host host, Principal identity) {
-    return of(replica, host, identity, PeerRules.OPEN);
+    return of(replica, host, identity, OpenRules.DEFAULT);
   }
 
   /** Returns such a gate with other rules. */

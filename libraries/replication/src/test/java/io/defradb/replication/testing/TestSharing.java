@@ -6,6 +6,7 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.Admission;
 import io.defradb.replication.gate.FleetRules;
 import io.defradb.replication.gate.Members;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
@@ -61,7 +62,7 @@ public final class TestSharing
 
   @Override
   public PeerRules get() {
-    return isEnforced ? new FleetRules(this, this, this, this) : PeerRules.OPEN;
+    return isEnforced ? new FleetRules(this, this, this, this) : OpenRules.DEFAULT;
   }
 
   @Override

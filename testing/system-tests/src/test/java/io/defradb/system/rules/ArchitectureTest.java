@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.library.dependencies.SlicesRuleDefinition;
 import io.defradb.error.DefraException;
 import io.defradb.telemetry.NodeLogging;
@@ -74,11 +72,7 @@ class ArchitectureTest {
 
   @BeforeAll
   static void load() {
-    classes =
-        new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(location -> !location.contains("-tests.jar")) // tests, packaged
-            .importPackages("io.defradb");
+    classes = ProductClasses.all();
   }
 
   @Test

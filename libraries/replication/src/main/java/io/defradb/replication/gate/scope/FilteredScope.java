@@ -28,6 +28,11 @@ record FilteredScope(
   private static final int COMMITS_MAX = 1_000;
 
   @Override
+  public boolean isWhole() {
+    return false;
+  }
+
+  @Override
   public boolean contains(DocId docId) {
     return find(docId).filter(this::matches).isPresent();
   }

@@ -20,9 +20,7 @@ public interface Scope {
   String filter();
 
   /** Returns whether the commits of the collection itself, which name all documents, are shared. */
-  default boolean isWhole() {
-    return equals(WHOLE);
-  }
+  boolean isWhole();
 
   /** Returns whether a document is shared in its current state. */
   boolean contains(DocId docId);

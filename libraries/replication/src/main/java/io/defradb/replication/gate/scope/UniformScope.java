@@ -13,6 +13,11 @@ record UniformScope(boolean isShared) implements Scope {
   }
 
   @Override
+  public boolean isWhole() {
+    return isShared;
+  }
+
+  @Override
   public boolean contains(DocId docId) {
     return isShared;
   }

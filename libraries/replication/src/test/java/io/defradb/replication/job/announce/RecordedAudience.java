@@ -6,6 +6,7 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.protocol.push.PushLog;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ final class RecordedAudience implements ConnectedSubscribers {
 
   @Override
   public PeerRules rules() {
-    return PeerRules.OPEN;
+    return OpenRules.DEFAULT;
   }
 
   @Override

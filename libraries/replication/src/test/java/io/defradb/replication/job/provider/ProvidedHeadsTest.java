@@ -9,7 +9,7 @@ import io.defradb.db.merge.Replica;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.gate.PeerRules;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,7 +23,8 @@ class ProvidedHeadsTest {
   private final RecordedProviders providers = new RecordedProviders();
   private Duration now = Duration.ZERO;
   private final ProvidedHeads heads =
-      new ProvidedHeads(replica.database(), () -> PeerRules.OPEN, providers, () -> now.toNanos());
+      new ProvidedHeads(
+          replica.database(), () -> OpenRules.DEFAULT, providers, () -> now.toNanos());
 
   private DocId create(int number) {
     return replica.create("User", "{\"name\":\"u" + number + "\"}", EncryptionChoice.NONE);

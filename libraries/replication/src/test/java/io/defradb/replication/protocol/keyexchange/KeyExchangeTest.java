@@ -26,6 +26,7 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.Admission;
 import io.defradb.replication.gate.FleetRules;
 import io.defradb.replication.gate.Members;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.protocol.push.KeySource;
 import io.defradb.replication.protocol.topic.RequestReplyTopics;
@@ -78,7 +79,7 @@ class KeyExchangeTest {
     }
 
     Node join() {
-      return join(PeerRules.OPEN);
+      return join(OpenRules.DEFAULT);
     }
 
     Node join(PeerRules rules) {
