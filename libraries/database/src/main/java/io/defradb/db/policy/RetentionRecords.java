@@ -97,10 +97,15 @@ public final class RetentionRecords {
 
   /** Records the filter of the documents that the keepers show to this node. */
   public void setReadable(String filter, long epochSecond) {
-    if (read(READABLE).filter(in -> !in.text().equals(filter)).isPresent()) {
+    if (readable().filter(before -> !before.equals(filter)).isPresent()) {
       set(Figure.READABLE_SINCE, epochSecond);
     }
     local.put(Space.RETENTION, key(READABLE), new ByteSink().text(filter).toBytes());
+  }
+
+  /** Returns the filter that {@link #setReadable} has recorded; empty outside a fleet. */
+  public Optional<String> readable() {
+    return read(READABLE).map(ByteSource::text);
   }
 
   private void putKeepers(List<String> keepers) {

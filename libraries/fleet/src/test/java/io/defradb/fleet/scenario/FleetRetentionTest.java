@@ -17,6 +17,7 @@ import io.defradb.document.DocId;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.gate.reader.WrittenDocuments;
 import io.defradb.replication.testing.RetentionNodes;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The members of a simulated fleet follow the retention rules of its description. */
@@ -295,6 +297,37 @@ class FleetRetentionTest {
     fleet.run(Duration.ofMinutes(2));
 
     assertThat(device.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void
+      givenAFlowDownThatHasEnded_whenADocumentOfTheHubIsRequested_thenOnlyItStaysAwayWithTheCause() {
+    String up =
+        YAML.replace(", {name: hub-b}", "") + "retention: [{collection: Reading, evictAfter: 30s}]";
+    var fleet = new SimulatedFleet(1, up.replace("direction: up", "direction: both"), true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    DocId foreign = create(fleet.hub, "foreign");
+    fleet.await("the device has it", () -> !names(device).isEmpty());
+    device.replica().update(READING, foreign, "{\"name\":\"changed\"}");
+    List<DocId> own = IntStream.range(0, 300).mapToObj(i -> create(device, "own " + i)).toList();
+    assertThat(own.stream().filter(it -> it.compareTo(foreign) < 0))
+        .as("a page follows that of the foreign document")
+        .hasSizeLessThan(WrittenDocuments.DOCUMENTS_MAX);
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    SimulatedFleet.apply(fleet.hub, up);
+    fleet.run(Duration.ofSeconds(30));
+
+    CompletableFuture<Long> count = device.replication().syncMatching(READING, "{}");
+    fleet.await("the sync has ended", count::isDone);
+
+    assertThatThrownBy(count::join)
+        .hasMessageContainingAll("only while a flow sends the document down", foreign.text());
+    assertThat(names(device)).hasSameSizeAs(own).doesNotContain("changed");
+
+    SimulatedFleet.apply(fleet.hub, up.replace("direction: up", "direction: both"));
+    fleet.run(Duration.ofSeconds(30));
+    var unused = device.replication().sync(READING, List.of(foreign.text()), null);
+    fleet.await("it has returned", () -> names(device).contains("changed"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.defradb.simulation.feature;
 
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.Replication;
 import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Dice;
@@ -11,10 +12,14 @@ import io.defradb.simulation.world.Violation;
 import io.defradb.simulation.world.World;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** Requests documents by DocID and by filter. At the end, every evicted document must return. */
+/**
+ * Requests documents by DocID and by filter. At the end, every evicted document must return, unless
+ * the device may no longer read it and the error says so.
+ */
 public record Fetches(World world, Dice dice) implements Feature {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -31,12 +36,22 @@ public record Fetches(World world, Dice dice) implements Feature {
 
   private CompletionStage<?> request(Member device, Type type, DocId docId) {
     Replication replication = device.node.replication();
-    if (dice.oneIn(2)) {
+    if (dice.oneIn(2) || isUnlisted(device, type, docId)) {
       world.trace.note("%s requests %s %s", device, type, Ledger.brief(docId));
       return replication.sync(type.name, List.of(docId.text()), TIMEOUT);
     }
     world.trace.note("%s requests %s by a filter", device, type);
     return replication.syncMatching(type.name, "{}");
+  }
+
+  /** Returns whether a hub lists a document for no filter, because the device has only read it. */
+  private boolean isUnlisted(Member device, Type type, DocId docId) {
+    return isHidden(device, type, docId)
+        && world.ledger.writes(docId).stream()
+            .noneMatch(
+                write ->
+                    write.author() == device
+                        && world.hubs().anyMatch(hub -> hub.isRunning() && hub.holds(write)));
   }
 
   @Override
@@ -54,6 +69,8 @@ public record Fetches(World world, Dice dice) implements Feature {
                   .join();
           if (isBusy(failure) && --patience > 0) {
             world.run(Duration.ofSeconds(1));
+          } else if (isHidden(device, copy.type(), copy.docId()) && namesTheFlow(failure)) {
+            break;
           } else if (--attempts == 0 && isDue(device, copy)) {
             throw new Violation(
                 "an evicted document does not return", device + " lacks " + copy + ": " + failure);
@@ -67,6 +84,21 @@ public record Fetches(World world, Dice dice) implements Feature {
     return !atHub.isDeleted()
         && atHub.type().flow.selects(device.site(), atHub.site())
         && Evictions.hasEvicted(world, device, atHub.docId());
+  }
+
+  /**
+   * Returns whether a device has evicted writes of other members that no flow gives it any more.
+   */
+  private boolean isHidden(Member device, Type type, DocId docId) {
+    Set<Cid> evicted = device.evictedCommits(type, docId);
+    return !type.flow.isDown()
+        && type.hasFlowChanged()
+        && world.ledger.writes(docId).stream()
+            .anyMatch(write -> write.author() != device && evicted.contains(write.cid()));
+  }
+
+  private static boolean namesTheFlow(@Nullable Throwable failure) {
+    return failure != null && failure.getMessage().contains("a flow sends the document down");
   }
 
   private static boolean isBusy(@Nullable Throwable failure) {

@@ -1,5 +1,6 @@
 package io.defradb.simulation.judge;
 
+import io.defradb.db.account.Reason;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.replication.CheckReport;
 import io.defradb.simulation.world.Applications;
@@ -25,7 +26,7 @@ record CheckAgreement(World world, Verdict verdict) {
     world.trace.remark("fleet check at %s finds %s", hub, check.result());
     check.comparisons().forEach(this::requireJustified);
     verdict.missing().stream()
-        .filter(CheckAgreement::isWithinFlow)
+        .filter(write -> isWithinFlow(write) && !isReleased(write))
         .forEach(write -> requireReported(write, check));
   }
 
@@ -53,6 +54,22 @@ record CheckAgreement(World world, Verdict verdict) {
             .copy(write.docId())
             .map(copy -> Applications.mayWrite(author, write.type(), copy.site()))
             .orElse(true);
+  }
+
+  /**
+   * Returns whether the author has given up the marker of a lost write, so that an older state can
+   * return. No member holds anything of that write, and only the account still has it.
+   */
+  private static boolean isReleased(Write write) {
+    Member author = write.author();
+    return !author.holds(write)
+        && !author.evictedCommits(write.type(), write.docId()).contains(write.cid())
+        && author.node.replication().account().entries().stream()
+            .filter(entry -> entry.reason().equals(Reason.KEEPER_LOST.label()))
+            .anyMatch(
+                entry ->
+                    entry.samples().contains(write.docId().text())
+                        || entry.count() > entry.samples().size());
   }
 
   private static void requireReported(Write write, FleetCheck check) {

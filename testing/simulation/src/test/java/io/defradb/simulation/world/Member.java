@@ -2,6 +2,7 @@ package io.defradb.simulation.world;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.marker.Eviction;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -233,6 +234,15 @@ public final class Member {
     return copy(write.docId())
         .filter(copy -> world.ledger.history(copy.heads()).contains(write.cid()))
         .isPresent();
+  }
+
+  /** Returns the commits that the running node has evicted, if it has the document's marker. */
+  public Set<Cid> evictedCommits(Type type, DocId docId) {
+    try (Transaction transaction = node.replica().database().begin(true)) {
+      String collectionId = transaction.catalog().requireByName(type.name).collectionId();
+      Eviction marker = transaction.markers().of(collectionId, docId).eviction();
+      return marker == null ? Set.of() : world.ledger.history(marker.heads());
+    }
   }
 
   /** Returns whether the running node has a type with a field. */

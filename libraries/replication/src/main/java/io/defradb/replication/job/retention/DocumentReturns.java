@@ -177,7 +177,7 @@ public record DocumentReturns(
               "the document was evicted, and no keeper has returned its history: "
                   + (!lost.isEmpty()
                       ? "its last state is lost. Repeat the request for an older state, or create it again"
-                      : errors.isEmpty() ? "no peer is connected" : errors),
+                      : errors.isEmpty() ? "no peer is connected" : explain(collection, errors)),
               "DocID",
               lost.isEmpty() ? evicted.get(0).docId() : lost.get(0).text()));
     }
@@ -200,6 +200,19 @@ public record DocumentReturns(
                     sources.subList(1, sources.size()),
                     errors.isEmpty() ? error : errors + "; " + error),
             workers);
+  }
+
+  /** Adds the limit of this node's flows to errors, because a hidden commit looks absent. */
+  private String explain(CollectionVersion collection, String errors) {
+    boolean isLimited =
+        database
+            .read(transaction -> new RetentionRecords(transaction, collection).readable())
+            .filter(filter -> !filter.equals(Sharing.UNFILTERED))
+            .isPresent();
+    return isLimited && errors.contains("ipld: could not find")
+        ? errors
+            + ". A hub returns the changes of other members only while a flow sends the document down to this node. Add such a flow, or use the document at a hub"
+        : errors;
   }
 
   /** Begins or gives up the return of the documents that are still evicted, and returns them. */

@@ -44,6 +44,9 @@ public final class FilteredSync {
 
   private long count;
 
+  /** Whether a document that the current source has listed has not arrived. */
+  private boolean isIncomplete;
+
   /** {@code filter} has JSON conditions. */
   public FilteredSync(DocumentReturns returns, CollectionVersion collection, String filter) {
     this.returns = returns;
@@ -68,6 +71,7 @@ public final class FilteredSync {
 
   private void nextSource() {
     count = 0;
+    isIncomplete = false;
     if (!sources.isEmpty() && needed > 0 && !result.isDone()) {
       read(sources.remove(), Bytes.EMPTY);
     } else if (countMax >= 0) {
@@ -127,18 +131,30 @@ public final class FilteredSync {
         .whenComplete(this::proceed);
   }
 
-  /** Fetches a page, and returns the next step. {@code nextPage} is null after the last page. */
+  /**
+   * Fetches a page, and returns the next step. A document that cannot return does not keep those of
+   * later pages away. {@code nextPage} is null after the last page.
+   */
   private CompletionStage<Runnable> fetch(
       PeerAddresses source, List<ChainHeads> listed, @Nullable Runnable nextPage) {
     count += listed.size();
     return returns
         .fetchListed(collection, listed, source)
-        .thenApply(done -> nextPage == null ? this::endSource : nextPage);
+        .handle(
+            (done, failure) -> {
+              if (failure != null && !isIncomplete) {
+                isIncomplete = true;
+                errors.add(KeeperClient.describe(failure));
+              }
+              return nextPage == null ? this::endSource : nextPage;
+            });
   }
 
   private void endSource() {
-    countMax = Math.max(countMax, count);
-    needed--;
+    if (!isIncomplete) {
+      countMax = Math.max(countMax, count);
+      needed--;
+    }
     nextSource();
   }
 
