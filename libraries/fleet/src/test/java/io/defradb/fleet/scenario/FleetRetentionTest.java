@@ -7,17 +7,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.DocumentSummary;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.db.json.JsonDocuments;
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.reader.WrittenDocuments;
+import io.defradb.replication.protocol.keeper.KeeperClient;
+import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.replication.testing.RetentionNodes;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -328,6 +333,42 @@ class FleetRetentionTest {
     fleet.run(Duration.ofSeconds(30));
     var unused = device.replication().sync(READING, List.of(foreign.text()), null);
     fleet.await("it has returned", () -> names(device).contains("changed"));
+  }
+
+  @Test
+  void
+      givenACutDocumentThatHasLeftItsFilter_whenTheHubChangedItMeanwhile_thenItsSummaryHasBothChanges() {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "")
+                .replace("name: String", "name: String n: Int")
+                .replace("direction: up", "direction: both, filter: \"name = a\"")
+            + "retention: [{collection: Reading, keepHistory: 3}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    DocId docId = create(device, "a");
+    IntStream.range(0, 10)
+        .forEach(i -> device.replica().update(READING, docId, "{\"n\":" + i + "}"));
+    fleet.await("it has cut", () -> device.retention().summaries().get(0).cutCommits() > 0);
+    device.replica().update(READING, docId, "{\"name\":\"b\"}");
+    fleet.hub.replica().update(READING, docId, "{\"n\":50}");
+    fleet.await(
+        "both have both",
+        () -> List.of(device, fleet.hub).stream().allMatch(it -> it.replica().tips().size() == 2));
+    List<Cid> heads = List.copyOf(fleet.hub.replica().tips().keySet());
+    device.replica().update(READING, docId, "{\"n\":99}"); // it is withheld
+
+    var summary =
+        new KeeperClient(fleet.hub.host())
+            .send(
+                device.addresses(),
+                new KeeperRequest.Summary(
+                    device.replica().collectionId(READING),
+                    new SummaryRequest(docId, false, Long.MAX_VALUE, heads)))
+            .thenApply(DocumentSummary::read)
+            .toCompletableFuture();
+    fleet.await("the device has responded", summary::isDone);
+
+    assertThat(summary.join().heads()).hasSameElementsAs(heads);
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.defradb.simulation.world;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogImage;
 import io.defradb.db.marker.Eviction;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Fleet;
@@ -172,7 +173,10 @@ public final class Member {
     }
     copies = null;
     for (LogEntry entry : node.replica().log(journal.position())) {
-      if (!journal.add(entry) && !revealsFields(entry) && !mayBeginAgain(entry)) {
+      if (!journal.add(entry)
+          && !revealsFields(entry)
+          && !mayBeginAgain(entry)
+          && !mayBeUnrecognized(entry)) {
         throw new Violation("a feed repeats an event", this + " logs " + entry);
       }
       if (entry.kind().isDocumentCommit()) {
@@ -196,11 +200,30 @@ public final class Member {
 
   /** Returns whether a device may have given up an evicted document, because a hub has lost it. */
   private boolean mayBeginAgain(LogEntry entry) {
-    return !isHub
-        && world.setup.evictAfterSeconds > 0
-        && world.ledger.commits(entry.docId()).values().stream()
-            .anyMatch(
-                time -> world.members().anyMatch(hub -> hub.isHub && hub.hasLostDataSince(time)));
+    return !isHub && world.setup.evictAfterSeconds > 0 && mayHubHaveLost(entry.docId());
+  }
+
+  /**
+   * Returns whether an entry changes no value, and has a commit that a device has cut. No keeper
+   * can tell that it is old if a hub has lost the history above it.
+   */
+  private boolean mayBeUnrecognized(LogEntry entry) {
+    try (Transaction transaction = node.replica().database().begin(true)) {
+      return !isHub
+          && mayHubHaveLost(entry.docId())
+          && transaction.commits().isCut(entry.docId())
+          && transaction
+              .log()
+              .image(entry.seq())
+              .map(LogImage::changed)
+              .filter(Map::isEmpty)
+              .isPresent();
+    }
+  }
+
+  private boolean mayHubHaveLost(DocId docId) {
+    return world.ledger.commits(docId).values().stream()
+        .anyMatch(time -> world.members().anyMatch(hub -> hub.isHub && hub.hasLostDataSince(time)));
   }
 
   public Journal journal() {

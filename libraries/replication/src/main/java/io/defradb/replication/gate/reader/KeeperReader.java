@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -184,12 +185,13 @@ public final class KeeperReader {
     if (lastSeq == 0 || !view.mayName(collection.collectionId(), docId)) {
       return Optional.empty();
     }
+    Predicate<Cid> isShown =
+        cid ->
+            own.apply(cid).isPresent()
+                || transaction.commits().entry(cid).filter(it -> it.seq() <= shared).isPresent();
     Optional<Cid> first = FirstCommit.entry(transaction, collection, docId).map(LogEntry::cid);
     return Optional.of(new SummaryReader(transaction, collection, request).read(first, lastSeq))
-        .filter(
-            found ->
-                lastSeq == shared
-                    || found.commits().stream().allMatch(cid -> own.apply(cid).isPresent()))
+        .filter(found -> lastSeq == shared || found.commits().stream().allMatch(isShown))
         // A hub takes only signed commits from a device that does not send the document.
         .map(found -> shared == 0 && view.isHub() ? found.withoutIncluded() : found);
   }
