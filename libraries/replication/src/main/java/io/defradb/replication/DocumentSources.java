@@ -15,7 +15,7 @@ import java.util.List;
  * have passed rights on are recorded as well, so that a revocation can end these privileges.
  *
  * <pre>
- * 's' | peer ID text | 00 | collection ID text | 00 | DocID text -> empty
+ * 's' | peer ID text | 00 | collection ID text | 00 | DocID text -> empty, or 01 if `*` had a relationship
  * 'i' | peer ID text | 00 | DID text -> empty
  * </pre>
  */
@@ -48,9 +48,22 @@ public final class DocumentSources {
     return Bytes.utf8("i" + peer + '\0' + did).toArray();
   }
 
-  /** Makes a peer a source of a document. */
-  public static void add(LocalState local, String peerId, String collectionId, DocId docId) {
-    local.put(Space.RIGHTS, key(peerId, collectionId, docId.text()), new byte[0]);
+  /**
+   * Makes a peer a source of a document.
+   *
+   * @param isByEveryone whether the peer may have obtained it by a relationship of {@code *}
+   */
+  public static void add(
+      LocalState local, String peerId, String collectionId, DocId docId, boolean isByEveryone) {
+    byte[] value = isByEveryone ? new byte[] {1} : new byte[0];
+    local.put(Space.RIGHTS, key(peerId, collectionId, docId.text()), value);
+  }
+
+  /** Returns whether a source may have obtained a document by a relationship of {@code *}. */
+  public static boolean isByEveryone(
+      LocalState local, PeerId peer, String collectionId, DocId docId) {
+    byte[] value = local.get(Space.RIGHTS, key(peer.toString(), collectionId, docId.text()));
+    return value != null && value.length > 0;
   }
 
   /** Returns whether a peer is a source of a document. */

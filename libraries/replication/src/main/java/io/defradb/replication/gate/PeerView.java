@@ -421,16 +421,25 @@ public abstract sealed class PeerView permits OpenView, FleetView {
   boolean isRevokedRelay(String collectionId, DocId docId) {
     List<String> dids = DocumentSources.identities(transaction.local(), peer);
     CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
-    if (dids.isEmpty()
+    boolean isByEveryone =
+        DocumentSources.isByEveryone(transaction.local(), peer, collectionId, docId);
+    if ((dids.isEmpty() && !isByEveryone)
         || collection == null
         || collection.policy() == null
         || transaction.access().isExternal()) {
       return false;
     }
+    Predicate<Principal> mayRead =
+        it -> transaction.access().isAllowed(it, Permission.READ, collection, docId);
+    Predicate<String> isLoss =
+        actor ->
+            actor.equals("*")
+                ? isByEveryone
+                    && !mayRead.test(Principal.ANONYMOUS)
+                    && dids.stream().map(Principal::new).noneMatch(mayRead)
+                : dids.contains(actor) && !mayRead.test(new Principal(actor));
     return transaction.rights().relationships(collection, docId).entrySet().stream()
-            .filter(it -> !it.getValue().isGranted() && dids.contains(it.getKey().actor()))
-            .map(it -> new Principal(it.getKey().actor()))
-            .anyMatch(it -> !transaction.access().isAllowed(it, Permission.READ, collection, docId))
+            .anyMatch(it -> !it.getValue().isGranted() && isLoss.test(it.getKey().actor()))
         && !rights(collection).creator(docId).equals(peer.toString());
   }
 

@@ -39,10 +39,14 @@ public record ProposedRights(
   void accept(DocumentRights rights, boolean isPeerSource) {
     transaction.local().delete(Space.RIGHTS, key());
     transaction.rights().put(collection, docId, rights, false);
+    String id = collection.collectionId();
     if (isPeerSource) {
-      DocumentSources.add(transaction.local(), peer.toString(), collection.collectionId(), docId);
+      boolean isByEveryone =
+          rights.relationships().entrySet().stream()
+              .anyMatch(it -> it.getValue().isGranted() && it.getKey().actor().equals("*"));
+      DocumentSources.add(transaction.local(), peer.toString(), id, docId, isByEveryone);
     }
-    DocumentSources.add(transaction.local(), rights.creator(), collection.collectionId(), docId);
+    DocumentSources.add(transaction.local(), rights.creator(), id, docId, false);
   }
 
   private byte[] key() {

@@ -502,18 +502,23 @@ class ProtectedCopiesTest {
         .isTrue();
   }
 
-  @Test
-  void givenARelayThatIsRevoked_thenItNoLongerReadsOrWritesAtTheNextNode() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenARelayThatIsRevoked_thenItNoLongerReadsOrWritesAtTheNextNode(boolean isByEveryone) {
     SimulatedNode far = node("far");
+    String actor = isByEveryone ? "*" : reader.did();
+    DocId note = share(far);
+    grant(note, actor);
     push(home, reader);
     push(reader, far);
-    DocId note = share(reader, far);
-    assertArrivesProtected(far, note);
+    run(20);
+    assertThat(shows(far, BOB, note)).isTrue();
+    assertThat(shows(far, EVE, note)).isEqualTo(isByEveryone);
     push(home, far);
     push(far, reader);
     Cid before = head(reader, note);
 
-    revoke(note, reader.did());
+    revoke(note, actor);
     run(20);
     home.replica().update(OWNER, COLLECTION, note, "{\"text\":\"later\"}");
     run(60);
@@ -524,6 +529,25 @@ class ProtectedCopiesTest {
     run(60);
     List<Cid> heads = read(far, (it, notes) -> it.commits().tip(notes, note).orElseThrow().heads());
     assertThat(heads).containsExactly(head(home, note));
+  }
+
+  @Test
+  void givenATrustedRelay_whenEveryoneMayReadForAWhile_thenLaterGrantsStillPassIt() {
+    SimulatedNode far = node("far");
+    home.replication().setReplicator(reader.asTarget(true));
+    reader.replication().setReplicator(far.asTarget(true));
+    DocId note = share();
+    assertArrivesProtected(far, note);
+    grant(note, "*");
+    run(20);
+    revoke(note, "*");
+    run(20);
+    assertThat(shows(far, EVE, note)).isFalse();
+
+    grant(note, EVE.did());
+    run(20);
+
+    assertThat(shows(far, EVE, note)).isTrue();
   }
 
   @Test
