@@ -10,8 +10,15 @@ import java.time.Instant;
  * @param instance a random number that the device's process has chosen at its start
  * @param heard the time of the last message
  * @param isCloned whether two processes are connected to that hub with the device's key
+ * @param isCongested whether the device's reports wait behind other data, and may be outdated
  */
-public record Presence(String hub, long instance, Instant since, Instant heard, boolean isCloned) {
+public record Presence(
+    String hub,
+    long instance,
+    Instant since,
+    Instant heard,
+    boolean isCloned,
+    boolean isCongested) {
   /** The difference between the clocks of hubs that causes no false alarm. */
   private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
@@ -31,7 +38,8 @@ public record Presence(String hub, long instance, Instant since, Instant heard, 
         fields.number("instance"),
         fields.time("since"),
         fields.time("heard"),
-        fields.isSet("isCloned"));
+        fields.isSet("isCloned"),
+        fields.isSet("isCongested"));
   }
 
   Fields toFields() {
@@ -40,6 +48,7 @@ public record Presence(String hub, long instance, Instant since, Instant heard, 
         .put("instance", instance)
         .put("since", since)
         .put("heard", heard)
-        .put("isCloned", isCloned);
+        .put("isCloned", isCloned)
+        .put("isCongested", isCongested ? true : null);
   }
 }

@@ -71,6 +71,15 @@ public final class RecordExchange
     membership.sessions().all().forEach(this::update);
   }
 
+  /** On a hub, times the responses over busy connections. Call it before {@link #update}. */
+  public void watchCongestion() {
+    for (Session session : membership.sessions().all()) {
+      if (session.congestion.poll(session.connection.loop().nanoTime())) {
+        membership.recordContact(session.peer(), null); // the other hubs then get the presence
+      }
+    }
+  }
+
   /** Sends a report to a hub, if it is connected. */
   public void report(PeerId hub, MemberReport report) {
     for (Session session : membership.sessions().of(hub)) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** An admitted connection to a member, with the progress of its exchange. Thread-safe. */
 final class Session {
   final Connection connection;
+  final CongestionWatch congestion;
 
   /** The devices that are connected to the peer, if both nodes are hubs. */
   final Map<PeerId, Presence> presences = new ConcurrentHashMap<>();
@@ -65,6 +66,7 @@ final class Session {
     this.told = told;
     this.since = now;
     this.heard = now;
+    this.congestion = new CongestionWatch(this, connection.loop().nanoTime());
   }
 
   PeerId peer() {
@@ -72,7 +74,7 @@ final class Session {
   }
 
   Presence presenceAt(String hub, boolean isCloned) {
-    return new Presence(hub, instance, since, heard, isCloned);
+    return new Presence(hub, instance, since, heard, isCloned, congestion.isCongested());
   }
 
   /** Notes the peer's latest message. */
@@ -104,12 +106,17 @@ final class Session {
     return requestsNeeded;
   }
 
+  /** Returns whether the peer has responded to a request or a later one. */
+  synchronized boolean hasResponded(long request) {
+    return lastSuccessful >= request;
+  }
+
   /**
    * Returns whether the peer has responded to a request or a later one, and has no newer
    * description.
    */
   synchronized boolean isCurrent(long request, Inventory own) {
-    return lastSuccessful >= request && !remote.hasNewerDescriptionThan(own);
+    return hasResponded(request) && !remote.hasNewerDescriptionThan(own);
   }
 
   /** Returns the task that sends the requests, which is created on the first call. */

@@ -215,6 +215,8 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
 
   private void tick() {
     hello.recheck();
+    Optional<FleetState> asHub = membership.records().state().filter(FleetState::isHub);
+    asHub.ifPresent(state -> exchange.watchCongestion());
     exchange.update();
     membership.registry().save();
     membership
@@ -222,7 +224,6 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         .state()
         .filter(state -> state.member().isPresent())
         .ifPresent(visits::poll);
-    Optional<FleetState> asHub = membership.records().state().filter(FleetState::isHub);
     asHub.ifPresent(acknowledgements::deliver);
     asHub.ifPresent(refresh::poll);
     if (!updates.isIdle()) { // a change of the schema can take minutes

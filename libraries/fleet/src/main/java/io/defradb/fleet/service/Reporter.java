@@ -15,6 +15,7 @@ import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Problem;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.replication.service.PeerNetwork;
 import java.time.Duration;
@@ -44,6 +45,9 @@ final class Reporter {
 
   /** A younger backlog is no news. */
   private static final Duration STALLED_AGE = Duration.ofSeconds(4);
+
+  /** The time in which a link to a hub follows a new connection. */
+  private static final Duration LINK_TIME = Duration.ofSeconds(10);
 
   private final Membership membership;
   private final LinkServices links;
@@ -92,7 +96,7 @@ final class Reporter {
         waiting.add(summary.collection() + ": " + summary.awaitedKeeper());
       }
     }
-    problems.addAll(sentences(state, status.problems()));
+    problems.addAll(sentences(state, linkProblems(status)));
     DescriptionFollower.Progress progress = follower.progress();
     List<String> notes = new ArrayList<>(notices.notes(state));
     notes.addAll(progress.notes());
@@ -119,6 +123,22 @@ final class Reporter {
         problems,
         notes,
         account(status));
+  }
+
+  /**
+   * Omits the failed dials of a hub that has just connected, because a report precedes the link.
+   */
+  private List<SyncProblem> linkProblems(FlowStatus status) {
+    Instant recently = membership.clock().instant().minus(LINK_TIME);
+    List<SyncProblem> problems = new ArrayList<>(status.problems());
+    problems.removeIf(
+        problem ->
+            problem.cause().equals(Problem.Cause.UNREACHABLE.label())
+                && membership
+                    .presence(PeerId.parse(problem.peer()))
+                    .filter(presence -> presence.since().isAfter(recently))
+                    .isPresent());
+    return problems;
   }
 
   private MemberAccount account(FlowStatus status) {

@@ -128,6 +128,9 @@ record StatusView(
     MemberReport report = contact.map(RegisteredDevice.Contact::report).orElse(null);
     List<String> delays = new ArrayList<>(hubDelays);
     contact.flatMap(last -> staleness(last, presences)).ifPresent(delays::add);
+    if (presences.stream().anyMatch(Presence::isCongested)) {
+      delays.add("its link is saturated, so its reports arrive late and changes may be overdue");
+    }
     if (membership.hasOtherDescription(state, peer)) {
       delays.add(
           "it follows a description that this hub lacks; if a revoked hub has signed it, apply the newest file, with a change if the plan has no steps");

@@ -19,13 +19,17 @@ import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
 import io.defradb.replication.Warning;
 import io.defradb.replication.testing.SimulatedDisk;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hub's status shows what is overdue, withheld or lost, until it ends or is acknowledged. */
 class FleetStatusTest {
@@ -197,6 +201,62 @@ class FleetStatusTest {
     assertThat(row(hub, "hub-a").state()).isNotEqualTo(State.OK);
     awaitAtBothHubs("hub-b", State.OK);
     assertThat(otherHub.replica().state().get("Manual")).hasSize(1_500);
+  }
+
+  @Test
+  void givenReportsThatWaitBehindDataOnAThinLink_thenNoHubShowsOkWhileWritesAreOverdue() {
+    fleet.run(Duration.ofSeconds(20));
+    fleet.network.limitRate(2_000);
+    var random = new Random(1);
+    for (int i = 0; i < 200; i++) {
+      create(
+          pump, "Part", "{\"sku\":\"%s\"}".formatted(new BigInteger(16_000, random).toString(36)));
+    }
+    fleet.run(Duration.ofSeconds(65));
+
+    for (int seconds = 65; seconds < 200; seconds += 5) {
+      assertThat(row(pump, "pump").state()).isEqualTo(State.LAGGING);
+      assertThat(List.of(row(hub, "pump").state(), row(otherHub, "pump").state()))
+          .as("after %d seconds", seconds)
+          .containsOnly(State.LAGGING);
+      fleet.run(Duration.ofSeconds(5));
+    }
+
+    awaitAtBothHubs("pump", State.OK);
+    assertThat(hub.replica().state().get("Part")).hasSize(200);
+  }
+
+  @Test
+  void givenAThinLinkThatIsBusyAndKeepsUp_thenTheDeviceStaysOk() {
+    fleet.network.limitRate(2_000);
+    var random = new Random(1);
+
+    for (int i = 0; i < 75; i++) {
+      create(
+          pump, "Part", "{\"sku\":\"%s\"}".formatted(new BigInteger(8_000, random).toString(36)));
+      fleet.run(Duration.ofSeconds(2));
+
+      assertThat(row(hub, "pump").state()).isEqualTo(State.OK);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAHubThatWasDown_whenItIsBack_thenNoMemberIsShownAsFailing(boolean isFirst) {
+    SimulatedMember restarted = isFirst ? hub : otherHub;
+    fleet.network.delay(Duration.ofMillis(20), Duration.ofMillis(50));
+    restarted.kill();
+    fleet.run(Duration.ofSeconds(40));
+
+    restarted.start();
+
+    for (int i = 0; i < 150; i++) {
+      fleet.run(Duration.ofMillis(100));
+      assertThat(restarted.fleet().status().orElseThrow().members())
+          .noneMatch(it -> it.state() == State.FAILING);
+    }
+    awaitAtBothHubs("hub-a", State.OK);
+    awaitAtBothHubs("hub-b", State.OK);
   }
 
   @Test
