@@ -1,12 +1,16 @@
 package io.defradb.fleet.scenario;
 
+import static io.defradb.fleet.scenario.SiteReadings.NORTH;
+import static io.defradb.fleet.scenario.SiteReadings.SOUTH;
+import static io.defradb.fleet.scenario.SiteReadings.YAML;
+import static io.defradb.fleet.scenario.SiteReadings.count;
+import static io.defradb.fleet.scenario.SiteReadings.write;
 import static io.defradb.fleet.testing.SimulatedFleet.apply;
 import static io.defradb.fleet.testing.SimulatedFleet.find;
 import static io.defradb.fleet.testing.SimulatedFleet.invite;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.Invitation;
 import io.defradb.fleet.MemberChange;
@@ -24,30 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests devices that keep their data while their labels, role or hub change. */
 class MemberChangeTest {
-  private static final String YAML =
-      """
-      name: plants
-      hubs: [{name: hub-a}, {name: hub-b}]
-      schema: "type Reading { site: String, value: Int }"
-      flows: [{collection: Reading, direction: both, filter: "site = ${label.site}"}]
-      """;
-  private static final Map<String, String> NORTH = Map.of("site", "north");
-  private static final Map<String, String> SOUTH = Map.of("site", "south");
-
   private final SimulatedFleet fleet = new SimulatedFleet(1, YAML);
   private final SimulatedMember hub = fleet.hub;
-
-  private static void write(SimulatedMember node, String site, int value) {
-    node.replica()
-        .create(
-            "Reading",
-            "{\"site\":\"%s\",\"value\":%d}".formatted(site, value),
-            EncryptionChoice.NONE);
-  }
-
-  private static int count(SimulatedMember node) {
-    return node.replica().state().get("Reading").size();
-  }
 
   private void moveSouth(SimulatedMember at) {
     at.fleet().change(new MemberChange("pump", "", SOUTH, Set.of()), Confirmation.GIVEN);
