@@ -105,13 +105,23 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
   }
 
   private static Verdict ofErasure(Own own, Inquiry.State theirs, Receiver self) {
-    String detail = "the other node has erased the document";
     if (theirs.presence() == Presence.STORED && !theirs.heads().isEmpty()) {
-      return new Verdict(own, theirs, underway(own.ageSeconds(), detail), null);
+      return new Verdict(own, theirs, unerased(own.ageSeconds()), null);
     }
     return self.presence == Presence.STORED
-        ? new Verdict(own, theirs, null, underway(theirs.ageSeconds(), detail))
+        ? new Verdict(own, theirs, null, unerased(theirs.ageSeconds()))
         : new Verdict(own, theirs, null, null);
+  }
+
+  /** An order waits in no backlog, so a copy that outlasts it is not expected to go by itself. */
+  private static Lack unerased(long ageSeconds) {
+    String detail = "the other node has erased the document";
+    return ageSeconds > OVERDUE_SECONDS
+        ? new Lack(
+            Kind.DIFFERENT,
+            detail
+                + ". If `erase status` there shows the order as rejected, carry it over by `erase export` and `erase import`")
+        : new Lack(Kind.PENDING, detail);
   }
 
   private static @Nullable Lack lack(Sender sender, Receiver receiver) {
@@ -119,7 +129,7 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
       return null;
     }
     if (sender.isUnderway && sender.presence == Presence.STORED) {
-      return underway(sender.ageSeconds, "");
+      return underway(sender.ageSeconds);
     }
     if (receiver.holding == Holding.UNKNOWN) {
       return new Lack(
@@ -138,10 +148,10 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
     return new Lack(isAbsent ? Kind.MISSING : Kind.DIFFERENT, "");
   }
 
-  private static Lack underway(long ageSeconds, String detail) {
+  private static Lack underway(long ageSeconds) {
     return ageSeconds > OVERDUE_SECONDS
-        ? new Lack(Kind.OVERDUE, detail, Cause.OVERDUE)
-        : new Lack(Kind.PENDING, detail);
+        ? new Lack(Kind.OVERDUE, "", Cause.OVERDUE)
+        : new Lack(Kind.PENDING, "");
   }
 
   DocId docId() {
