@@ -33,9 +33,12 @@ public record Warning(
     since = since.truncatedTo(ChronoUnit.SECONDS);
   }
 
-  /** Returns the name by which an operator acknowledges the warning. It changes with the count. */
+  /**
+   * Returns the name by which an operator acknowledges the warning. It changes with its documents.
+   */
   public String id() {
     var out = new ByteSink().text(cause).text(collection).varint(count).text(since.toString());
+    samples.forEach(out::text);
     return Bytes.wrap(Sha256.hash(out.toBytes())).slice(0, ID_BYTES).toHex();
   }
 

@@ -10,6 +10,7 @@ import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.ErasureStatus.State;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Confirmation;
+import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberChange;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
@@ -327,6 +328,14 @@ class FleetErasureTest {
     assertThat(hub.replication().warnings())
         .filteredOn(it -> it.cause().equals("erasure_rejected"))
         .hasSize(keepsCommits ? 0 : 1);
+    var check = hub.fleet().check(FleetCheck.Request.ALL).toCompletableFuture();
+    fleet.await("the check has ended", check::isDone);
+    assertThat(check.join().result())
+        .isEqualTo(keepsCommits ? FleetCheck.Result.EQUAL : FleetCheck.Result.DIFFERENT);
+
+    erase(hub);
+    fleet.run(Duration.ofSeconds(30));
+    assertThat(hub.replication().warnings()).isEmpty();
   }
 
   @Test

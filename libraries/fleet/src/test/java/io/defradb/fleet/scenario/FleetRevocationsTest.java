@@ -19,6 +19,8 @@ import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -94,6 +96,34 @@ class FleetRevocationsTest {
 
     assertThat(bobReads(fleet.hub, ann)).isTrue();
     fleet.await("Bob no longer reads at the hub", () -> !bobReads(fleet.hub, ann));
+  }
+
+  @Test
+  void givenRightsThatAHubHasPostponed_whenTheyApply_thenItsNoteEnds() {
+    String flow = "  - {collection: Employee, direction: both, filter: 'name = ${label.who}'}";
+    var fleet = new SimulatedFleet(1, YAML + flow);
+    bob = fleet.node("bob");
+    SimulatedMember device = fleet.join("device", "device", Map.of("who", "Ann"));
+    DocId ann = create(fleet.hub, "Ann", "diligent");
+    grant(fleet.hub, ann, "colleague", bob);
+    fleet.await("Bob reads on the device", () -> bobReads(device, ann));
+    Consumer<String> relabel =
+        who ->
+            fleet
+                .hub
+                .fleet()
+                .change(
+                    new MemberChange("device", "", Map.of("who", who), Set.of()),
+                    Confirmation.GIVEN);
+    fleet.network.part("device", "hub-a");
+    relabel.accept("Eve");
+    grant(device, ann, "colleague", fleet.node("joe"));
+    fleet.network.join("device", "hub-a");
+    fleet.await("the hub has a note", () -> !fleet.hub.replication().warnings().isEmpty());
+
+    relabel.accept("Ann");
+
+    fleet.await("the note has ended", () -> fleet.hub.replication().warnings().isEmpty());
   }
 
   @ParameterizedTest

@@ -4,8 +4,10 @@ import io.defradb.cache.LruMap;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.LocalState.Space;
+import io.defradb.db.account.AccountStore;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.document.DocId;
 import io.defradb.replication.Warning;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -18,13 +20,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
- * Keeps one {@link Warning} for each cause and collection, for the node's status. They are stored
+ * Keeps one {@link Warning} for each cause and collection, for the node's status. It remembers the
+ * first documents of each, and removes those whose {@link Cure} has happened. Warnings are stored
  * shortly after they change, so that a stream of conflicts costs few writes. Thread-safe.
  */
 public final class Warnings {
@@ -33,19 +35,23 @@ public final class Warnings {
 
   private static final int RECENT_MAX = 4_096;
   private static final Duration SAVE_DELAY = Duration.ofSeconds(1);
+  private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
   private static final Duration PASSING_LIFETIME = Duration.ofDays(1);
-  private static final byte[] KEY = {'N'};
+  private static final byte[] KEY = {'W'};
 
   private final Database database;
   private final InstantSource clock;
   private final Task saves;
+  private final Task reviews;
   private final Object saving = new Object();
   private final Map<Key, Kept> kept = new LinkedHashMap<>();
 
   /** The warning that has counted each recent document, so that a retry does not count again. */
   private final Map<List<Object>, Instant> counted = new LruMap<>(RECENT_MAX);
 
-  /** How long a warning is shown. */
+  private long additions;
+
+  /** How long a warning is shown, unless its documents are cured. */
   public enum Lifetime {
     /** It ends a day after its last document, because nothing has to be done. */
     PASSING,
@@ -55,7 +61,30 @@ public final class Warnings {
 
   private record Key(String cause, String collection) {}
 
-  private record Kept(Warning warning, Lifetime lifetime, Instant last) {}
+  /** A remembered document. {@code addition} differs each time that it is added. */
+  private record Named(Key key, String docId, Cure cure, long addition) {}
+
+  /** The state of one warning. Guarded by the warnings. */
+  private static final class Kept {
+    final Key key;
+    final Instant since;
+    final Map<String, Named> named = new LinkedHashMap<>();
+    long unnamed;
+    String detail = "";
+    Lifetime lifetime = Lifetime.PASSING;
+    Instant last;
+
+    Kept(Key key, Instant since) {
+      this.key = key;
+      this.since = since;
+      this.last = since;
+    }
+
+    Warning warning() {
+      List<String> docIds = List.copyOf(named.keySet());
+      return new Warning(key.cause, key.collection, docIds.size() + unnamed, docIds, detail, since);
+    }
+  }
 
   /** Loads the stored warnings. */
   public Warnings(Database database, Scheduler scheduler, InstantSource clock) {
@@ -69,53 +98,106 @@ public final class Warnings {
               save();
               return Outcome.DONE.now();
             });
+    this.reviews = scheduler.task("Ending warnings", Backoff.LOCAL, () -> review().now());
     database
         .read(transaction -> Optional.ofNullable(transaction.local().get(Space.ACCOUNT, KEY)))
-        .ifPresent(stored -> new ByteSource(stored).list(Warnings::read).forEach(this::put));
+        .ifPresent(
+            stored ->
+                new ByteSource(stored).list(Warnings::read).forEach(it -> kept.put(it.key, it)));
+    if (!kept.isEmpty()) {
+      reviews.request(REVIEW_INTERVAL);
+    }
   }
 
   /**
-   * Adds a document, unless it was counted recently. {@code docId} may be empty. Does not block.
+   * Adds a document, unless it is remembered or was counted recently. {@code docId} may be empty.
+   * Does not block.
    */
   public synchronized void add(
-      String cause, String collection, String docId, String detail, Lifetime lifetime) {
-    Key key = key(cause, collection);
-    Kept known = kept.get(key);
-    if (known == null || !known.warning.since().equals(counted.get(List.of(key, docId)))) {
-      add(key, 1, docId.isEmpty() ? List.of() : List.of(docId), detail, lifetime);
-      counted.put(List.of(key, docId), Objects.requireNonNull(kept.get(key)).warning.since());
-    } else {
-      put(new Kept(known.warning, lifetime, clock.instant()));
+      String cause, String collection, String docId, String detail, Lifetime lifetime, Cure cure) {
+    Kept entry = touch(cause, collection, lifetime);
+    Named known = entry.named.get(docId);
+    boolean isNew =
+        known == null
+            && (entry.unnamed == 0 || !entry.since.equals(counted.get(List.of(entry.key, docId))));
+    if (known != null
+        || (isNew && !docId.isEmpty() && entry.named.size() < AccountStore.NAMED_MAX)) {
+      entry.named.put(docId, new Named(entry.key, docId, cure, ++additions));
+      if (!cure.equals(Cure.NONE)) {
+        reviews.request(REVIEW_INTERVAL);
+      }
+    } else if (isNew) {
+      entry.unnamed++;
+      counted.put(List.of(entry.key, docId), entry.since);
+    }
+    if (isNew) {
+      entry.detail = detail;
+    }
+    if (isNew || (known != null && !known.cure.equals(cure))) {
+      saves.request(SAVE_DELAY);
     }
   }
 
   /** Adds documents whose collections and DocIDs are not known. Does not block. */
   public synchronized void add(String cause, long count, String detail, Lifetime lifetime) {
-    add(key(cause, ""), count, List.of(), detail, lifetime);
-  }
-
-  private Key key(String cause, String collection) {
-    removeExpired();
-    var key = new Key(cause, collection);
-    return kept.containsKey(key) || kept.size() < COLLECTIONS_MAX ? key : new Key(cause, "");
-  }
-
-  private void add(Key key, long count, List<String> docIds, String detail, Lifetime lifetime) {
-    Instant now = clock.instant();
-    Warning last =
-        Optional.ofNullable(kept.get(key))
-            .map(Kept::warning)
-            .orElse(new Warning(key.cause, key.collection, 0, List.of(), detail, now));
-    List<String> samples =
-        Stream.concat(last.samples().stream(), docIds.stream()).distinct().toList();
-    var next =
-        new Warning(key.cause, key.collection, last.count() + count, samples, detail, last.since());
-    put(new Kept(next, lifetime, now));
+    Kept entry = touch(cause, "", lifetime);
+    entry.unnamed += count;
+    entry.detail = detail;
     saves.request(SAVE_DELAY);
   }
 
-  private void put(Kept entry) {
-    kept.put(new Key(entry.warning.cause(), entry.warning.collection()), entry);
+  /** Returns the entry of a warning, which it creates or prolongs. */
+  private Kept touch(String cause, String collection, Lifetime lifetime) {
+    removeExpired();
+    boolean fits = kept.containsKey(new Key(cause, collection)) || kept.size() < COLLECTIONS_MAX;
+    Instant now = clock.instant();
+    Kept entry =
+        kept.computeIfAbsent(new Key(cause, fits ? collection : ""), it -> new Kept(it, now));
+    entry.lifetime = lifetime;
+    entry.last = now;
+    return entry;
+  }
+
+  /** Removes a remembered document from its warning, which ends with the last. Does not block. */
+  public synchronized void remove(String cause, String collection, String docId) {
+    Kept entry = kept.get(new Key(cause, collection));
+    if (entry != null && entry.named.remove(docId) != null) {
+      if (entry.named.isEmpty() && entry.unnamed == 0) {
+        kept.remove(entry.key);
+      }
+      saves.request(SAVE_DELAY);
+    }
+  }
+
+  /** Removes the cured documents, unless they were added again in the meantime. */
+  private Outcome review() {
+    List<Named> curable = curable();
+    if (curable.isEmpty()) {
+      return Outcome.DONE;
+    }
+    Set<Named> cured =
+        database.read(
+            transaction ->
+                curable.stream()
+                    .filter(
+                        it ->
+                            it.cure.hasHappened(
+                                transaction, it.key.collection, new DocId(it.docId)))
+                    .collect(Collectors.toSet()));
+    synchronized (this) {
+      curable().stream()
+          .filter(cured::contains)
+          .forEach(it -> remove(it.key.cause, it.key.collection, it.docId));
+    }
+    return new Outcome.Repeat(REVIEW_INTERVAL);
+  }
+
+  private synchronized List<Named> curable() {
+    removeExpired();
+    return kept.values().stream()
+        .flatMap(entry -> entry.named.values().stream())
+        .filter(it -> !it.cure.equals(Cure.NONE))
+        .toList();
   }
 
   private void removeExpired() {
@@ -127,7 +209,7 @@ public final class Warnings {
   public synchronized List<Warning> list() {
     removeExpired();
     return kept.values().stream()
-        .sorted(Comparator.comparing(Kept::lifetime).reversed())
+        .sorted(Comparator.comparing(it -> it.lifetime != Lifetime.LASTING))
         .map(Kept::warning)
         .toList();
   }
@@ -137,7 +219,7 @@ public final class Warnings {
     List<Warning> removed;
     synchronized (this) {
       removed = list().stream().filter(warning -> ids.contains(warning.id())).toList();
-      kept.values().removeIf(entry -> removed.contains(entry.warning));
+      kept.values().removeIf(entry -> removed.contains(entry.warning()));
     }
     if (!removed.isEmpty()) {
       save();
@@ -156,26 +238,28 @@ public final class Warnings {
   private synchronized byte[] encode() {
     var out = new ByteSink().varint(kept.size());
     for (Kept entry : kept.values()) {
-      Warning warning = entry.warning;
-      out.text(warning.cause()).text(warning.collection()).varint(warning.count());
-      out.varint(warning.samples().size());
-      warning.samples().forEach(out::text);
-      out.text(warning.detail()).varint(warning.since().getEpochSecond());
+      out.text(entry.key.cause).text(entry.key.collection).varint(entry.since.getEpochSecond());
+      out.varint(entry.named.size());
+      for (Named named : entry.named.values()) {
+        out.text(named.docId).varint(named.cure.kind().ordinal()).text(named.cure.subject());
+      }
+      out.varint(entry.unnamed).text(entry.detail);
       out.bool(entry.lifetime == Lifetime.LASTING).varint(entry.last.getEpochSecond());
     }
     return out.toBytes();
   }
 
   private static Kept read(ByteSource in) {
-    return new Kept(
-        new Warning(
-            in.text(),
-            in.text(),
-            in.varint(),
-            in.list(ByteSource::text),
-            in.text(),
-            Instant.ofEpochSecond(in.varint())),
-        in.bool() ? Lifetime.LASTING : Lifetime.PASSING,
-        Instant.ofEpochSecond(in.varint()));
+    var entry = new Kept(new Key(in.text(), in.text()), Instant.ofEpochSecond(in.varint()));
+    for (int i = in.count(); i > 0; i--) {
+      String docId = in.text();
+      var cure = new Cure(Cure.Kind.values()[in.small()], in.text());
+      entry.named.put(docId, new Named(entry.key, docId, cure, 0));
+    }
+    entry.unnamed = in.varint();
+    entry.detail = in.text();
+    entry.lifetime = in.bool() ? Lifetime.LASTING : Lifetime.PASSING;
+    entry.last = Instant.ofEpochSecond(in.varint());
+    return entry;
   }
 }

@@ -19,6 +19,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.ErasureRules;
 import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.JournalPage;
 import io.defradb.replication.gate.reader.Signatures;
@@ -223,7 +224,8 @@ record JournalFollower(
             "this node does not obey an order of "
                 + signer
                 + " to erase it and possibly others. `erase export` on a node that has obeyed, and `erase import`, carry the order out",
-            Warnings.Lifetime.PASSING);
+            Warnings.Lifetime.PASSING,
+            new Cure(Cure.Kind.ERASED));
       }
       if (isSettled && rules().countUnsettled(receipt) > 0) {
         isSettled = false;

@@ -11,6 +11,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.problem.CommitProblems;
+import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.ProblemLog;
 import io.defradb.replication.gate.problem.PushFailures;
 import io.defradb.replication.gate.problem.Warnings;
@@ -57,7 +58,7 @@ final class ReceivedProblems {
   void log(ReportedCommit commit, List<Problem> problems) {
     problems.stream()
         .filter(problem -> problem.cause().effect() == Problem.Effect.WARNING)
-        .forEach(this::warn);
+        .forEach(problem -> warn(problem, cure(problem)));
     problems.stream()
         .filter(problem -> problem.cause() != Cause.LOST_WRITE)
         .forEach(problem -> log.add(commit.owner(), problem));
@@ -82,12 +83,20 @@ final class ReceivedProblems {
       // The list of rejections names a commit that is not admitted, until it is.
       if (problem.cause() != Cause.NOT_AUTHORIZED
           && (code == null || code.category() != ErrorCode.Category.RETRY)) {
-        warn(problem);
+        warn(problem, new Cure(Cure.Kind.APPLIED, commit.cid().toString()));
       }
     }
   }
 
-  private void warn(Problem problem) {
+  private static Cure cure(Problem problem) {
+    return switch (problem.cause()) {
+      case LOST_WRITE -> new Cure(Cure.Kind.WON);
+      case UNIQUE_INDEX -> new Cure(Cure.Kind.UNIQUE, problem.field());
+      default -> Cure.NONE;
+    };
+  }
+
+  private void warn(Problem problem, Cure cure) {
     warnings.add(
         problem.cause().label(),
         problem.collection(),
@@ -95,7 +104,8 @@ final class ReceivedProblems {
         problem.detail() + (problem.field().isEmpty() ? "" : ". Field: " + problem.field()),
         problem.cause() == Cause.UNIQUE_INDEX
             ? Warnings.Lifetime.LASTING
-            : Warnings.Lifetime.PASSING);
+            : Warnings.Lifetime.PASSING,
+        cure);
   }
 
   long count(Cause cause) {

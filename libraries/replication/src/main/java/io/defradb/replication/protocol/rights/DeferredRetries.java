@@ -93,7 +93,7 @@ final class DeferredRetries {
     } else if (commit == null) {
       if (context.rights(transaction, peer, collection).areAccepted()
           && !receiver.isDeferred(transaction, peer, collection, deferred.docId())) {
-        receiver.receive(peer, List.of(deferred.rights()));
+        receiver.receiveDeferred(peer, collection, deferred.rights());
         remove(stored);
       }
     } else if (context.host().isConnected(peer)

@@ -11,6 +11,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.ProposedRights;
 import io.defradb.replication.gate.RightsEntry;
+import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.RightsPage;
 import io.defradb.schema.CollectionVersion;
@@ -131,14 +132,25 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
   private void warn(DocId docId, Result result) {
     if (result.outcome != Outcome.DONE) {
       warnings.add(
-          "rights_" + result.outcome.name().toLowerCase(Locale.ROOT),
+          cause(result.outcome),
           result.collection,
           docId.text(),
           describe(result.outcome),
           result.outcome == Outcome.DEFERRED
               ? Warnings.Lifetime.PASSING
-              : Warnings.Lifetime.LASTING);
+              : Warnings.Lifetime.LASTING,
+          Cure.NONE);
     }
+  }
+
+  private static String cause(Outcome outcome) {
+    return "rights_" + outcome.name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Stores rights that were deferred, and ends their warning. */
+  void receiveDeferred(PeerId peer, CollectionVersion collection, RightsEntry entry) {
+    warnings.remove(cause(Outcome.DEFERRED), collection.name(), entry.docId().text());
+    receive(peer, List.of(entry));
   }
 
   private static String describe(Outcome outcome) {

@@ -3,6 +3,7 @@ package io.defradb.replication.protocol.rights;
 import io.defradb.cache.LruMap;
 import io.defradb.document.DocId;
 import io.defradb.logging.Loggers;
+import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
@@ -65,7 +66,8 @@ final class RightsWarnings {
           collection.name(),
           docId.text(),
           kind.message,
-          kind == Kind.CLOSED ? Warnings.Lifetime.PASSING : Warnings.Lifetime.LASTING);
+          kind == Kind.CLOSED ? Warnings.Lifetime.PASSING : Warnings.Lifetime.LASTING,
+          kind == Kind.CLOSED ? new Cure(Cure.Kind.OPENED) : Cure.NONE);
     }
     boolean isFirst;
     synchronized (examined) {

@@ -1,0 +1,118 @@
+package io.defradb.replication.gate.problem;
+
+import io.defradb.acp.DocumentRights;
+import io.defradb.acp.Principal;
+import io.defradb.db.CommitReader;
+import io.defradb.db.DocumentReader;
+import io.defradb.db.StoredDocument;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
+import io.defradb.document.FieldKind;
+import io.defradb.document.Value;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.IndexDescription;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The state of the store that ends the warning about a document. A cure that cannot be verified has
+ * not happened.
+ *
+ * @param subject see the kinds; otherwise empty
+ */
+public record Cure(Kind kind, String subject) {
+  /** Leaves the warning until it expires or is acknowledged. */
+  public static final Cure NONE = new Cure(Kind.NONE, "");
+
+  /** The ordinals are stored. */
+  public enum Kind {
+    NONE,
+    /** The commit whose CID is the subject is applied. */
+    APPLIED,
+    /** The last write of each field has won. */
+    WON,
+    /** No other document has the unique values. The subject has the fields, joined by commas. */
+    UNIQUE,
+    /** The rights of a closed document have arrived. */
+    OPENED,
+    ERASED
+  }
+
+  /** Creates a cure without a subject. */
+  public Cure(Kind kind) {
+    this(kind, "");
+  }
+
+  boolean hasHappened(Transaction transaction, String collectionName, DocId docId) {
+    CollectionVersion collection = transaction.catalog().activeByName(collectionName).orElse(null);
+    return switch (kind) {
+      case NONE -> false;
+      case APPLIED -> transaction.merger().isApplied(Cid.fromText(subject));
+      case WON -> collection != null && hasWon(transaction.commits(), collection, docId);
+      case UNIQUE ->
+          collection != null && isUnique(transaction.documents(Principal.NODE), collection, docId);
+      case OPENED ->
+          collection != null
+              && !DocumentRights.CLOSED.equals(transaction.access().owner(collection, docId));
+      case ERASED ->
+          collection != null
+              && transaction.markers().erasedAt(collection.collectionId(), docId).isPresent();
+    };
+  }
+
+  private static boolean hasWon(CommitReader commits, CollectionVersion collection, DocId docId) {
+    return commits
+        .heads(docId)
+        .filter(
+            heads ->
+                heads.fields().stream()
+                    .allMatch(it -> collection.isSecret(it.fieldName()) || hasWon(commits, it)))
+        .isPresent();
+  }
+
+  private static boolean hasWon(CommitReader commits, CommitReader.FieldHeads field) {
+    return field.heads().size() == 1
+        || field.heads().stream()
+            .flatMap(head -> commits.entry(head).stream())
+            .max(Comparator.comparingLong(LogEntry::seq))
+            .filter(
+                last ->
+                    last.conflicts().stream()
+                        .allMatch(it -> it.isWon() || !it.field().equals(field.fieldName())))
+            .isPresent();
+  }
+
+  /** A key or a relation can be violated as well, and has no index that could be examined. */
+  private boolean isUnique(DocumentReader documents, CollectionVersion collection, DocId docId) {
+    StoredDocument document = documents.get(collection, docId, false).orElse(null);
+    List<IndexDescription> indexes =
+        collection.indexes().stream().filter(IndexDescription::isUnique).toList();
+    return document == null
+        || (indexes.stream().anyMatch(index -> String.join(",", names(index)).equals(subject))
+            && indexes.stream().allMatch(index -> isAlone(documents, collection, index, document)));
+  }
+
+  private static boolean isAlone(
+      DocumentReader documents,
+      CollectionVersion collection,
+      IndexDescription index,
+      StoredDocument document) {
+    List<Value> values = new ArrayList<>();
+    for (String name : names(index)) {
+      FieldKind kind = collection.field(name).map(collection::valueKind).orElse(null);
+      if (kind == null || kind == FieldKind.JSON || kind.isArray()) {
+        return false; // such a field has several entries
+      }
+      values.add(document.value(collection.indexOf(name)));
+    }
+    return values.stream().anyMatch(Value::isNull)
+        || documents.hasAtMost(collection, index, values, 1);
+  }
+
+  private static List<String> names(IndexDescription index) {
+    return index.fields().stream().map(IndexDescription.IndexedField::name).toList();
+  }
+}
