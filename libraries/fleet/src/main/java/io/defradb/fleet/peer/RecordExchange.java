@@ -202,6 +202,8 @@ public final class RecordExchange
           if (!unsent.tryAcquire(session.peer(), kilobytes(response))) {
             throw new DefraException(ErrorCode.BUSY, "too many responses wait for slow peers");
           }
+          // The permits are held only from the sending on, because a failed sync prevents it.
+          unsent.release(session.peer(), kilobytes(response));
           return response;
         },
         membership.workers());
@@ -209,7 +211,9 @@ public final class RecordExchange
 
   @Override
   public void sent(Session session, Bytes response, CompletionStage<Void> taken) {
-    taken.whenComplete((done, failure) -> unsent.release(session.peer(), kilobytes(response)));
+    if (unsent.tryAcquire(session.peer(), kilobytes(response))) {
+      taken.whenComplete((done, failure) -> unsent.release(session.peer(), kilobytes(response)));
+    }
     update(session);
     updateHubs();
   }

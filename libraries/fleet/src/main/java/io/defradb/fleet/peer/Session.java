@@ -94,7 +94,7 @@ final class Session {
     unsent = report;
   }
 
-  /** Makes the next request ask the peer to send a report. */
+  /** Makes the next requests ask the peer to send a report, until one has succeeded. */
   synchronized void needReport() {
     wantsReport = true;
     needRequest();
@@ -144,10 +144,8 @@ final class Session {
 
   synchronized Request begin(Inventory own, long version) {
     requestsBegun++;
-    var request =
-        new Request(own, version, pulls(own) ? remote : null, pulledVersion, unsent, wantsReport);
-    wantsReport = false;
-    return request;
+    return new Request(
+        own, version, pulls(own) ? remote : null, pulledVersion, unsent, wantsReport);
   }
 
   /**
@@ -158,6 +156,7 @@ final class Session {
    */
   synchronized void succeed(Request request, boolean isComplete, long version) {
     lastSuccessful = requestsBegun;
+    wantsReport = wantsReport && !hasResponded(requestsNeeded);
     responded(request.own, request.version);
     pulledVersion = version;
     if (request.pulled != null && isComplete) {
