@@ -95,11 +95,6 @@ public final class AccountStore {
     return read(reason, collection).named();
   }
 
-  /** Returns the end of the log when an entry was last acknowledged; 0 if it never was. */
-  public long acknowledgedSeq(Reason reason, String collection) {
-    return read(reason, collection).acknowledgedSeq();
-  }
-
   /** Returns the entries that are not acknowledged. */
   public List<AccountEntry> entries() {
     List<AccountEntry> entries = new ArrayList<>();
@@ -180,8 +175,10 @@ public final class AccountStore {
     List<AccountEntry> selected = new ArrayList<>(entries().stream().filter(isSelected).toList());
     for (AccountEntry entry : selected) {
       byte[] key = key(entry.reason(), entry.collection());
-      StoredEntry next = read(key, entry.state()).acknowledged(log.get().newestSeq());
-      local.put(Space.ACCOUNT, key, next.encode());
+      StoredEntry old = read(key, entry.state());
+      // The number is part of the next ID, so it must change even if the log has not grown.
+      long seq = Math.max(old.acknowledgedSeq() + 1, log.get().newestSeq());
+      local.put(Space.ACCOUNT, key, old.acknowledged(seq).encode());
     }
     for (DerivedEntry entry : derived) {
       AccountEntry shown = show(entry).filter(isSelected).orElse(null);

@@ -15,7 +15,8 @@ import java.util.Set;
  * @param named the first {@link AccountStore#NAMED_MAX} documents
  * @param unnamed the number of further documents
  * @param isAcknowledged whether an operator has acknowledged these documents
- * @param acknowledgedSeq the end of the log at the last acknowledgement; 0 = there was none
+ * @param acknowledgedSeq the end of the log at the last acknowledgement, or a higher number; 0 =
+ *     there was none
  */
 record StoredEntry(
     State state, List<DocId> named, long unnamed, boolean isAcknowledged, long acknowledgedSeq) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.StoreFixture;
 import io.defradb.document.DocId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -26,6 +28,11 @@ class AccountStoreTest {
 
   private List<AccountEntry> entries() {
     return fixture.database().read(transaction -> new AccountStore(transaction).entries());
+  }
+
+  private static AccountEntry afterAcknowledgement(Reason reason, String... docIds) {
+    return new AccountEntry(
+        reason.state(), reason.label(), "Note", docIds.length, List.of(docIds), 1);
   }
 
   private static List<DocId> documents(int from, int to) {
@@ -62,7 +69,19 @@ class AccountStoreTest {
 
     change(store -> store.add(Reason.ERASED, "Note", documents(2, 3)));
 
-    assertThat(entries()).contains(AccountEntry.of(Reason.ERASED, "Note", 1, documents(2, 3)));
+    assertThat(entries()).contains(afterAcknowledgement(Reason.ERASED, "bae-2"));
+  }
+
+  @Test
+  void givenEqualLossesWithoutWritesBetweenThem_whenEachIsAcknowledged_thenTheirIdsDiffer() {
+    List<String> ids = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      change(store -> store.add(Reason.REVOKED_BACKLOG, "", 5, List.of()));
+      ids.add(entries().get(0).id());
+      change(store -> store.acknowledge(Set.copyOf(ids)));
+    }
+
+    assertThat(ids).doesNotHaveDuplicates();
   }
 
   @Test
@@ -73,7 +92,6 @@ class AccountStoreTest {
     change(store -> store.replace(Reason.REJECTED, "Note", 2, documents(0, 2)));
     assertThat(entries()).isEmpty();
     change(store -> store.replace(Reason.REJECTED, "Note", 2, documents(1, 3)));
-    assertThat(entries())
-        .containsExactly(AccountEntry.of(Reason.REJECTED, "Note", 2, documents(1, 3)));
+    assertThat(entries()).containsExactly(afterAcknowledgement(Reason.REJECTED, "bae-1", "bae-2"));
   }
 }
