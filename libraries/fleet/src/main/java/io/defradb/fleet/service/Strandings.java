@@ -159,23 +159,28 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
       return Optional.of(
           new Stranding(name, Reporter.isStalled(report), report.backlog(), text + effect));
     }
-    if (report != null
-        && !isUnanswered
-        && !member.membership.presences(state, affected.peer()).isEmpty()) {
+    boolean isHere = member.membership.sessions().isConnected(affected.peer());
+    if (report != null && !isUnanswered && isHere) {
       return Optional.empty();
     }
-    String since =
-        member
-            .membership
-            .contact(state, affected.peer())
-            .map(it -> " since " + it.time().truncatedTo(ChronoUnit.SECONDS))
-            .orElse("");
+    String cause =
+        member.membership.presences(state, affected.peer()).stream()
+            .filter(any -> !isHere)
+            .findFirst()
+            .map(
+                it ->
+                    " is connected to " + it.hub() + ", and only that hub can ask for a new report")
+            .orElseGet(() -> " has not reported" + since(affected.peer()));
     return Optional.of(
-        new Stranding(
-            name,
-            false,
-            0,
-            name + " has not reported" + since + ", so its backlog is unknown. " + effect));
+        new Stranding(name, false, 0, name + cause + ", so its backlog is unknown. " + effect));
+  }
+
+  private String since(PeerId peer) {
+    return member
+        .membership
+        .contact(state, peer)
+        .map(it -> " since " + it.time().truncatedTo(ChronoUnit.SECONDS))
+        .orElse("");
   }
 
   private Optional<MemberReport> report(PeerId peer) {

@@ -140,6 +140,22 @@ class StrandingTest {
   }
 
   @Test
+  void givenADeviceAtAnotherHub_whenRevoked_thenItsBacklogIsUnknownAndThatHubIsNamed() {
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    SimulatedMember second = fleet.joinHub("hub-b");
+    fleet.run(Duration.ofMinutes(2));
+    String linked = find(pump, "pump").orElseThrow().hub();
+    SimulatedMember other = linked.equals(hub.name()) ? second : hub;
+    other.host().disconnect(pump.id());
+    fleet.await("only one hub is connected", () -> !other.host().isConnected(pump.id()));
+    fleet.run(Duration.ofSeconds(1));
+
+    assertStrands(
+        () -> other.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_POSSIBLE),
+        "pump is connected to " + linked);
+  }
+
+  @Test
   void givenTheLastHubOfAGroup_whenRevoked_thenItNeedsAConfirmation() {
     apply(hub, YAML.replace("name: hub-b", "name: hub-b, group: n") + "groups: {n: {site: north}}");
     fleet.joinHub("hub-b");
