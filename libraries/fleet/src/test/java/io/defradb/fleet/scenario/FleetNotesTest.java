@@ -91,6 +91,18 @@ class FleetNotesTest {
   }
 
   @Test
+  void givenANewNote_whenTheHubStopsAtOnce_thenItIsShownAfterTheStart() {
+    create(hub, "bolt", "a");
+    create(pump, "screw", "a");
+    fleet.await("the hub has a note", () -> !hub.replication().warnings().isEmpty());
+
+    hub.stop();
+    hub.start();
+
+    assertThat(hub.replication().warnings()).hasSize(1);
+  }
+
+  @Test
   void givenUniqueValuesThatExistTwice_whenEitherDocumentIsChangedOrDeleted_thenTheNoteEnds() {
     DocId first = create(hub, "bolt", "a");
     create(hub, "nut", "b");

@@ -251,6 +251,7 @@ public final class LinkServices {
     transport.close();
     network.run();
     context.close();
+    receiving.warnings.close();
     accounting.close();
   }
 }

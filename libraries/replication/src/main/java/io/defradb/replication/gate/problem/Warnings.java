@@ -8,6 +8,8 @@ import io.defradb.db.account.AccountStore;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.logging.Loggers;
 import io.defradb.replication.Warning;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
 
 /**
  * Keeps one {@link Warning} for each cause and collection, for the node's status. It remembers the
@@ -30,6 +33,8 @@ import java.util.stream.Collectors;
  * shortly after they change, so that a stream of conflicts costs few writes. Thread-safe.
  */
 public final class Warnings {
+  private static final Logger LOG = Loggers.get("net");
+
   /** Beyond this number, further collections share one warning for each cause. */
   private static final int COLLECTIONS_MAX = 64;
 
@@ -225,6 +230,17 @@ public final class Warnings {
       save();
     }
     return removed;
+  }
+
+  /** Stores the changes that still wait for their save. Call it after the scheduler is closed. */
+  public void close() {
+    try {
+      if (!saves.isIdle()) {
+        save();
+      }
+    } catch (DefraException failure) {
+      LOG.atWarn().addKeyValue("Error", failure.getMessage()).log("Storing warnings failed");
+    }
   }
 
   private void save() {
