@@ -14,6 +14,8 @@ import io.defradb.node.testing.SyncHub;
 import io.defradb.objects.Id;
 import io.defradb.objects.Query;
 import io.defradb.objects.TypedCollection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,6 +105,29 @@ class SyncAccountTest {
     assertThat(remote.list())
         .isEqualTo(local.list())
         .containsExactly(new Job("1", "north", "valve replaced"));
+  }
+
+  @Test
+  void givenAWithheldEdit_whenAStartOfTheSyncFails_thenATruncationStillNeedsForce()
+      throws Exception {
+    remote.save(new Job("1", "north", null));
+    sync(mine);
+    remote.save(new Job("1", "south", null));
+    sync(mine);
+    local.update("1", job -> new Job("1", job.owner(), "valve replaced"));
+    try (Sync sync = start(mine)) {
+      assertThatThrownBy(() -> sync.awaitSynced(PATIENCE)).hasMessageContaining("left_filter");
+    }
+
+    try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String address = "/ip4/127.0.0.1/tcp/" + taken.getLocalPort();
+      assertThatThrownBy(
+              () -> device.sync().with(hub.address()).listen(address).pushAndPull(mine).start())
+          .hasMessageContaining("in use");
+    }
+
+    assertThatThrownBy(() -> device.retention().truncate("Job", false))
+        .hasMessageContaining("force");
   }
 
   @Test

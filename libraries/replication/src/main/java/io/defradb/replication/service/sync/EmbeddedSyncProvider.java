@@ -42,9 +42,9 @@ public final class EmbeddedSyncProvider implements SyncProvider {
 
     try {
       var context = new SyncContext(database.database(), settings, services, store, new Signal());
+      var driver = new PeerDriver(context, peers);
       checkFilters(context);
       services.start(listening, settings.hasDiscovery());
-      var driver = new PeerDriver(context, peers);
       driver.start();
       return new RunningSync(services, driver, context.changes(), onClose);
     } catch (RuntimeException | Error failure) {

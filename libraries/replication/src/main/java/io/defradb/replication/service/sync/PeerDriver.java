@@ -27,6 +27,8 @@ final class PeerDriver extends SyncDriver {
     super(context.links(), Destinations.EXPECTED_BY_SYNC);
     this.context = context;
     this.links = new PeerLinks(context, peers);
+    // The account stores its progress also if the start fails, and needs the filters for that.
+    context.links().accounting().follow(transaction -> Optional.of(destinations()));
   }
 
   /** Local peers pull by themselves, so only the named peers are destinations. */
@@ -42,7 +44,6 @@ final class PeerDriver extends SyncDriver {
   }
 
   void start() {
-    context.links().accounting().follow(transaction -> Optional.of(destinations()));
     links.start();
   }
 
