@@ -112,12 +112,12 @@ public final class KeeperAudit implements ConnectionListener {
     Set<PeerId> peers = Set.copyOf(arrived);
     arrived.removeAll(peers);
     CompletionStage<Boolean> isOpen = CompletableFuture.completedFuture(false);
-    isIdle = true;
+    boolean hasKeepers = false;
     try (Transaction transaction = database.begin(true)) {
       for (CollectionVersion collection : transaction.catalog().active()) {
         String id = collection.collectionId();
         for (String name : new RetentionRecords(transaction, collection).keepers()) {
-          isIdle = false;
+          hasKeepers = true;
           PeerAddresses keeper = KeeperClient.parse(name);
           if (peers.contains(keeper.id())
               && host.isConnected(keeper.id())
@@ -127,6 +127,7 @@ public final class KeeperAudit implements ConnectionListener {
         }
       }
     }
+    isIdle = !hasKeepers;
     return isOpen;
   }
 
