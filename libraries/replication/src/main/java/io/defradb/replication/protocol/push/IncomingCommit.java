@@ -234,6 +234,7 @@ final class IncomingCommit {
       services.merges.pending().refuse(commit.cid(), commit.collectionId());
       throw otherwise;
     }
+    state = State.SUMMARIZING; // reading the store below can fail, and no transfer is open then
     closeTransfer();
     await(
         State.SUMMARIZING,
