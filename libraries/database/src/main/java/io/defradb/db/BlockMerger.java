@@ -133,6 +133,10 @@ public interface BlockMerger {
    */
   void scanUnappliedFields(CollectionVersion collection, Predicate<UnappliedField> visitor);
 
+  /** Scans all unapplied fields except those with one name, which are not even read. */
+  void scanUnappliedFields(
+      CollectionVersion collection, @Nullable String skipped, Predicate<UnappliedField> visitor);
+
   /** Returns the decrypted CBOR value of an applied field block; CBOR null for a secret field. */
   Bytes value(Cid fieldBlock);
 }

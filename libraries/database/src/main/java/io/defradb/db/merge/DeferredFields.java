@@ -117,19 +117,36 @@ public final class DeferredFields {
       if (heads != null) {
         chains.add(new LocalState.Entry(key.clone(), heads));
       }
-      Arrays.fill(key, fieldEnd, key.length, (byte) 0xff);
-      first = local.list(Space.LATE_FIELD, prefix, successor(key), 1);
+      first = local.list(Space.LATE_FIELD, prefix, successor(lastKeyOfField(key)), 1);
     }
     return chains;
   }
 
-  /** Passes the chains of a collection to {@code visitor}, until it returns false. */
-  void scan(int collection, Predicate<Chain> visitor) {
+  /** Passes a collection's chains to {@code visitor} until it returns false, without one field. */
+  void scan(int collection, @Nullable String skippedField, Predicate<Chain> visitor) {
     byte[] prefix = DocumentKey.prefix(collection);
+    byte[] skipped = skippedField == null ? null : prefix(collection, skippedField);
     List<LocalState.Entry> page = local.list(Space.LATE_FIELD, prefix, PAGE);
-    while (page.stream().map(DeferredFields::chain).allMatch(visitor) && page.size() == PAGE) {
-      page = local.list(Space.LATE_FIELD, prefix, successor(page.get(PAGE - 1).key()), PAGE);
+    while (!page.isEmpty()) {
+      byte[] last = prefix;
+      for (LocalState.Entry entry : page) {
+        last = entry.key();
+        if (skipped != null && Arrays.mismatch(last, skipped) == skipped.length) {
+          last = lastKeyOfField(last);
+          break;
+        }
+        if (!visitor.test(chain(entry))) {
+          return;
+        }
+      }
+      page = local.list(Space.LATE_FIELD, prefix, successor(last), PAGE);
     }
+  }
+
+  private static byte[] lastKeyOfField(byte[] key) {
+    byte[] last = key.clone();
+    Arrays.fill(last, key.length - DocumentKey.UUID_BYTES, key.length, (byte) 0xff);
+    return last;
   }
 
   private static Chain chain(LocalState.Entry entry) {

@@ -214,10 +214,19 @@ public final class StoreMerger implements BlockMerger {
 
   @Override
   public void scanUnappliedFields(CollectionVersion collection, Predicate<UnappliedField> visitor) {
+    scanUnappliedFields(collection, null, visitor);
+  }
+
+  @Override
+  public void scanUnappliedFields(
+      CollectionVersion collection, @Nullable String skipped, Predicate<UnappliedField> visitor) {
     UnappliedFields unapplied = unapplied(collection);
     context
         .deferredFields()
-        .scan(unapplied.shortId(), chain -> unapplied.of(chain).map(visitor::test).orElse(true));
+        .scan(
+            unapplied.shortId(),
+            skipped,
+            chain -> unapplied.of(chain).map(visitor::test).orElse(true));
   }
 
   private UnappliedFields unapplied(CollectionVersion collection) {

@@ -46,7 +46,7 @@ final class CheckPlan {
 
   /**
    * Makes the plan. Throws INVALID_ARGUMENT if the request names what the fleet lacks, or selects
-   * no member.
+   * nothing to compare.
    *
    * @param members the members that this node knows
    * @param linkedHub the hub with which this node exchanges its flows, if it is a device
@@ -87,6 +87,15 @@ final class CheckPlan {
         .filter(it -> !state.isHub(id(it)) && isSelected(it.name(), it.labels()))
         .forEach(device -> addDevice(device, state.isHub() ? hubOf(device) : linkedHub));
     listed.stream().filter(it -> isSelected(it.name(), it.labels())).forEach(this::addListed);
+    boolean isPart =
+        !(request.members().isEmpty()
+            && request.labels().isEmpty()
+            && request.collections().isEmpty());
+    if (isPart && steps.isEmpty() && skipped.isEmpty()) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "nothing can be compared, because no flow connects the selected members and collections");
+    }
   }
 
   private void validate(List<MemberStatus> members, List<ListedPeer> listed) {

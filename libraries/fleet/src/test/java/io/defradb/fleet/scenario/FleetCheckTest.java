@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.policy.RetentionRecords;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.FleetCheck;
@@ -531,6 +533,58 @@ class FleetCheckTest {
             .database()
             .read(it -> it.access().owner(it.catalog().requireByName(NOTE), docId));
     assertThat(owner).isEqualTo(ProtectedNotes.OWNER.did());
+  }
+
+  private void extend(SimulatedMember node, String fields) {
+    ConflictRetry.OWN.commit(
+        node.replica().database(),
+        it -> new CollectionEditor().add(it, "extend type Note { " + fields + " }"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"up", "both"})
+  void givenAValueOfAFieldThatTheHubLacks_thenTheDocumentIsUnapplied(String flow) {
+    start(flow, "");
+    SimulatedMember pump = join("pump", "north");
+    extend(pump, "extra: String");
+    pump.replica().create(NOTE, "{\"extra\":\"x\"}", EncryptionChoice.NONE);
+    settle();
+
+    assertThat(check().count(Kind.UNAPPLIED)).isOne();
+  }
+
+  @Test
+  void givenManyGeneratedIdsThatTheFleetLacks_thenTheyAreNoDifferenceAndHideNoOtherField() {
+    start("both", "");
+    SimulatedMember pump = join("pump", "north");
+    join("reader", "north");
+    extend(pump, "generatedId: String a: Int b: Int c: Int d: Int");
+    IntStream.range(0, 1001)
+        .forEach(
+            i ->
+                pump.replica()
+                    .create(NOTE, "{\"generatedId\":\"" + i + "\"}", EncryptionChoice.NONE));
+    settle();
+    assertEqual(check());
+
+    for (String field : List.of("a", "b", "c", "d")) {
+      pump.replica().create(NOTE, "{\"" + field + "\":1}", EncryptionChoice.NONE);
+    }
+    settle();
+
+    assertThat(hub.replication().account().entries())
+        .singleElement()
+        .returns(4L, AccountEntry::count);
+  }
+
+  @Test
+  void givenASelectionWithNothingToCompare_thenTheCheckFailsInsteadOfBeingEqual() {
+    start("up", "");
+    join("pump", "north");
+
+    assertThatThrownBy(
+            () -> hub.fleet().check(new Request(List.of("hub-a"), Map.of(), List.of(), false, 1)))
+        .hasMessageContaining("nothing can be compared");
   }
 
   @Test

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -120,10 +121,23 @@ public record CommitProblems(
    * Returns whether an unapplied field is reported. A fleet's types need not have the field that a
    * typed collection adds by itself: it has no value of the application.
    */
-  public boolean isProblem(UnappliedField unapplied) {
+  private boolean isProblem(UnappliedField unapplied) {
     return unapplied.reason() != UnappliedField.Reason.MISSING
         || !unapplied.field().equals(TypeText.GENERATED_ID)
-        || transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
+        || !isInFleet();
+  }
+
+  private boolean isInFleet() {
+    return !transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
+  }
+
+  /** Passes the unapplied fields that are problems to {@code visitor}, until it returns false. */
+  public void scan(Predicate<UnappliedField> visitor) {
+    boolean isIdHarmless = isInFleet() && collection.field(TypeText.GENERATED_ID).isEmpty();
+    merger.scanUnappliedFields(
+        collection,
+        isIdHarmless ? TypeText.GENERATED_ID : null,
+        field -> !isProblem(field) || visitor.test(field));
   }
 
   /** Describes a field that this node does not show. */

@@ -1,6 +1,7 @@
 package io.defradb.replication.gate.reader;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PendingCommitStore;
 import io.defradb.replication.Problem;
@@ -9,6 +10,7 @@ import io.defradb.replication.gate.problem.CommitProblems;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Lists the commits that this node has stored and does not show, as far as a peer may see them. */
@@ -20,7 +22,7 @@ public final class ProblemReader {
 
   /**
    * Returns the first problems of a collection. A commit that waits for a key is named only to the
-   * peer that has sent it.
+   * peer that has sent it. A peer that may not read a document learns only of its own values.
    *
    * @param isOwnOnly whether only commits count that the peer has sent
    */
@@ -39,24 +41,17 @@ public final class ProblemReader {
         .limit(LISTED_MAX)
         .forEach(pending -> listed.add(problems.missingKey(pending.docId(), pending.cid())));
     var examined = new AtomicInteger();
-    transaction
-        .merger()
-        .scanUnappliedFields(
-            collection,
-            field -> {
-              if (problems.isProblem(field)
-                  && (!isOwnOnly
-                      || transaction
-                          .commits()
-                          .entry(field.block())
-                          .filter(view::hasDelivered)
-                          .isPresent())
-                  && view.scope(collectionId).contains(field.docId())
-                  && view.mayName(collectionId, field.docId())) {
-                listed.add(problems.of(field));
-              }
-              return listed.size() < LISTED_MAX && examined.incrementAndGet() < EXAMINED_MAX;
-            });
+    problems.scan(
+        field -> {
+          Optional<LogEntry> entry = transaction.commits().entry(field.block());
+          if ((!isOwnOnly || entry.filter(view::hasDelivered).isPresent())
+              && (view.scope(collectionId).contains(field.docId())
+                  || entry.filter(view::hasContributed).isPresent())
+              && view.mayName(collectionId, field.docId())) {
+            listed.add(problems.of(field));
+          }
+          return listed.size() < LISTED_MAX && examined.incrementAndGet() < EXAMINED_MAX;
+        });
     return listed;
   }
 }

@@ -28,16 +28,11 @@ final class ReceivedWrites {
         continue;
       }
       Set<DocId> docIds = new TreeSet<>();
-      var problems = new CommitProblems(transaction, collection);
       int[] fields = {0};
-      problems
-          .merger()
-          .scanUnappliedFields(
-              collection,
+      new CommitProblems(transaction, collection)
+          .scan(
               field -> {
-                if (problems.isProblem(field)) {
-                  docIds.add(field.docId());
-                }
+                docIds.add(field.docId());
                 return ++fields[0] < COUNTED_MAX;
               });
       for (PendingCommit commit : waiting) {

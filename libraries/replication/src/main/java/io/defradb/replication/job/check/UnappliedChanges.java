@@ -44,17 +44,14 @@ record UnappliedChanges(Transaction transaction, CollectionVersion collection) {
     }
 
     var problems = new CommitProblems(transaction, collection);
-    transaction
-        .merger()
-        .scanUnappliedFields(
-            collection,
-            field -> {
-              if (!unappliedOnPeer.contains(List.of(field.docId().text(), field.field()))
-                  && isCompared.test(field.docId())) {
-                add(all, problems.of(field), Side.HERE);
-              }
-              return all.size() < DOCUMENTS_MAX;
-            });
+    problems.scan(
+        field -> {
+          if (!unappliedOnPeer.contains(List.of(field.docId().text(), field.field()))
+              && isCompared.test(field.docId())) {
+            add(all, problems.of(field), Side.HERE);
+          }
+          return all.size() < DOCUMENTS_MAX;
+        });
     return all;
   }
 
