@@ -23,6 +23,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.reader.WrittenDocuments;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
+import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.testing.RetentionNodes;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -152,6 +153,32 @@ class FleetRetentionTest {
         "the hubs have evicted",
         () -> names(fleet.hub).equals(List.of("later")) && names(hubB).equals(List.of("later")));
     fleet.await("the device has evicted", () -> !names(device).contains("delivered"));
+  }
+
+  @Test
+  void
+      givenAHubThatHasForgottenADocument_whenAnotherDeviceCausesItsReturn_thenThatDeviceCannotReadIt() {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "")
+            + "retention: [{collection: Reading, role: hub, evictAfter: 10s, connector: lake, acceptLimits: true}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember pump = fleet.join("pump", "device", Map.of());
+    SimulatedMember other = fleet.join("other", "device", Map.of());
+    DocId docId = create(pump, "secret");
+    fleet.await("the hub has it", () -> !names(fleet.hub).isEmpty());
+    RetentionNodes.deliver(fleet.hub, READING);
+    fleet.await("the hub has evicted", () -> names(fleet.hub).isEmpty());
+    create(other, "own");
+    PushLog own = other.pushLog(other.replica().tips().keySet().iterator().next(), READING);
+
+    other.repeat(
+        new PushLog(docId, own.cid(), own.collectionId(), other.id(), own.block()), fleet.hub.id());
+    fleet.await("it has returned from the pump", () -> names(fleet.hub).contains("secret"));
+    other.kill();
+    other.start();
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(names(other)).containsExactly("own");
   }
 
   @Test

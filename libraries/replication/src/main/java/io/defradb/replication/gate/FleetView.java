@@ -104,6 +104,15 @@ final class FleetView extends PeerView {
         || (isHub() && entry.origin() instanceof Origin.Remote);
   }
 
+  /**
+   * Omits an evicted history that has returned in the name of a device. Any device can cause that
+   * return, and other members may have supplied the blocks.
+   */
+  @Override
+  public boolean hasDelivered(LogEntry entry) {
+    return super.hasDelivered(entry) && (entry.kind() != LogEntry.Kind.RETURN || isHub());
+  }
+
   @Override
   public boolean inherits(LogEntry entry) {
     if (inheritance == null) {
