@@ -39,6 +39,11 @@ record SummarizedState(
     return sums.getOrDefault(field, CounterSum.NONE);
   }
 
+  /** Returns whether this state is known to include the other state's heads of a field. */
+  boolean includes(SummarizedState other, String field) {
+    return other.fields.getOrDefault(field, List.of()).stream().map(Head::cid).allMatch(hasApplied);
+  }
+
   /**
    * Returns whether a head of the other state is below the heads of this state. A cut commit is
    * recognized by its increments. Without any, it counts as cut if its signer has written a higher

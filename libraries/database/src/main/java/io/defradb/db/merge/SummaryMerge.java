@@ -348,7 +348,11 @@ final class SummaryMerge {
                   FieldKind.INT,
                   Value.NULL,
                   new Value.Int(merged.total() - before.total()));
-              if (!before.mergesExactly(their) && !continues(own, name, their)) {
+              boolean mayHaveForked =
+                  before.differsInSigner(their)
+                      && !own.includes(theirs, name)
+                      && !theirs.includes(own, name);
+              if ((mayHaveForked || !before.mergesExactly(their)) && !continues(own, name, their)) {
                 onInexact.run();
               }
               sums.put(name, merged);

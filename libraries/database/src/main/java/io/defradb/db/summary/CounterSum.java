@@ -96,6 +96,23 @@ public record CounterSum(long total, long height, @Nullable Map<Bytes, Part> par
             });
   }
 
+  /**
+   * Returns whether both sums have different parts of one signer. One part begins the other only if
+   * that signer was not restored in between, which the sums cannot tell.
+   */
+  public boolean differsInSigner(CounterSum other) {
+    Map<Bytes, Part> theirs = other.parts;
+    return parts != null
+        && theirs != null
+        && parts.entrySet().stream()
+            .filter(own -> new ByteSource(own.getKey().unsafeArray()).octet() == SIGNER)
+            .anyMatch(
+                own -> {
+                  Part their = theirs.get(own.getKey());
+                  return their != null && their.count != own.getValue().count;
+                });
+  }
+
   /** Returns the sum of the increments of both. Without their parts, the longer history counts. */
   public CounterSum merge(CounterSum other) {
     if (parts == null || other.parts == null) {

@@ -389,4 +389,55 @@ class RestoredKeeperTest extends RetentionNodes {
     assertThat(hub.replication().account().entries())
         .containsExactly(AccountEntry.of(Reason.COUNTER_INEXACT, READING, 1, List.of(docId)));
   }
+
+  /** Starts a Go node that has the document, and sends its increments to the edge. */
+  private SimulatedNode startGoWriter() {
+    SimulatedNode writer = node("go", false);
+    writer.removeRuns();
+    restart(writer);
+    create(writer, "meter");
+    push(writer, edge);
+    increment(writer, docId, 5);
+    return writer;
+  }
+
+  @Test
+  void givenCutIncrementsOfAGoNode_whenTheKeeperIsRestored_thenTheyReturnWithoutAWarning() {
+    SimulatedNode writer = startGoWriter();
+    SimulatedDisk.Copy copy = backUp();
+    increment(writer, docId, 30);
+    run(5);
+    cut(edge);
+
+    restoreHub(copy, edge);
+
+    assertAgreed(35, hub, edge);
+  }
+
+  @Test
+  void givenCutIncrementsOfAGoNode_whenItIsRestoredWithTheKeeper_thenTheAccountNamesTheCounter() {
+    SimulatedNode writer = startGoWriter();
+    SimulatedDisk.Copy copy = backUp();
+    SimulatedDisk.Copy writerCopy = writer.disk().copy();
+    increment(writer, docId, 30);
+    run(5);
+    cut(edge);
+    edge.kill();
+    writer.kill();
+    writer.disk().restore(writerCopy);
+    restoreHub(copy);
+    writer.start();
+    push(writer, hub);
+    increment(writer, docId, 2);
+    run(30);
+    writer.kill();
+    assertThat(total(hub)).isEqualTo(7);
+
+    edge.start();
+    run(100);
+
+    assertThat(total(hub)).isEqualTo(35).isEqualTo(total(edge));
+    assertThat(Stream.of(hub, edge).flatMap(it -> it.replication().account().entries().stream()))
+        .containsExactly(AccountEntry.of(Reason.COUNTER_INEXACT, READING, 1, List.of(docId)));
+  }
 }

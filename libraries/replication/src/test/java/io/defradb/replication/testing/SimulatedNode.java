@@ -78,6 +78,7 @@ public class SimulatedNode {
   private final Random random;
   private final String sdl;
   private final Replica.Protection protection;
+  private boolean namesRuns = true;
   private PrivateKey key;
   private Identity identity;
   private final InstantSource clock;
@@ -163,7 +164,7 @@ public class SimulatedNode {
         new Replica(
             disk.open(process::isAlive),
             sdl,
-            WriteRandom.of(random),
+            namesRuns ? WriteRandom.of(random) : withoutRuns(WriteRandom.of(random)),
             proof == Proof.SIGNED ? identity.privateKey() : null,
             clock,
             protection);
@@ -399,6 +400,30 @@ public class SimulatedNode {
   /** Serves the head exchange without checks from the next start on, like earlier releases. */
   public void removeChecks() {
     hasChecks = false;
+  }
+
+  /** Lets the increments name no run from the next start, as in the Go node and in 1eb69326. */
+  public void removeRuns() {
+    namesRuns = false;
+  }
+
+  private static WriteRandom withoutRuns(WriteRandom random) {
+    return new WriteRandom() {
+      @Override
+      public long counterNonce() {
+        return random.counterNonce();
+      }
+
+      @Override
+      public byte[] encryptionKey(DocId docId, String fieldName) {
+        return random.encryptionKey(docId, fieldName);
+      }
+
+      @Override
+      public byte[] encryptionNonce() {
+        return random.encryptionNonce();
+      }
+    };
   }
 
   /** Sets whether the node requests and serves keys from the next start on. */
