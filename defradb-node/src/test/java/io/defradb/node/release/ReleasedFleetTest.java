@@ -7,8 +7,10 @@ import static io.defradb.node.release.Staff.ANN;
 import static io.defradb.node.release.Staff.BOB;
 import static io.defradb.node.testing.Person.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -147,6 +149,28 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
 
     both().awaitEqual(NOBODY, "Customer", "name", "kept");
     hub.awaitReceipts(order, 2);
+  }
+
+  @Test
+  void givenAnOfflineWriteToADocumentThatTheHubHasErased_thenTheDeviceReportsItAsLost()
+      throws Exception {
+    assumeTrue(isDevice() && joining == CURRENT);
+    String erased = member.create(NOBODY, "Customer", "name:'changed offline'");
+    eventually(
+        () ->
+            assertThat(Replicas.rows(hub, NOBODY, "Customer", "name")).contains("changed offline"));
+    member.stop();
+    hub.erase("Customer", erased);
+    hub.stop();
+    member.start();
+    member.update(NOBODY, "Customer", erased, "name:'too late'");
+
+    hub.start();
+
+    eventually(() -> assertThat(member.get("/p2p/account").toString()).contains(erased));
+    JsonNode entry = member.get("/p2p/account").get("entries").get(0);
+    assertThat(entry.get("reason").asText()).isEqualTo("erased");
+    member.send("POST", "/p2p/acknowledge", "{'entries':['" + entry.get("id").asText() + "']}");
   }
 
   @Test

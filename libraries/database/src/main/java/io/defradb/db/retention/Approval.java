@@ -3,6 +3,7 @@ package io.defradb.db.retention;
 import io.defradb.acp.Principal;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.feed.Deliveries;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.identity.Generations;
@@ -63,6 +64,10 @@ final class Approval {
     int shortId = transaction.catalog().shortId(collection.collectionId());
     boolean areKeysAwaited =
         !PendingCommitStore.list(local, PendingCommit.Reason.KEYS, null, 1).isEmpty();
+    boolean isRecovering =
+        selection.rule != Rule.DROP
+            && !selection.candidates.isEmpty()
+            && context.peers().awaitsLostCommits(transaction);
     for (Candidate candidate : selection.candidates.values()) {
       boolean isIncomplete =
           deferred.hasAny(shortId, candidate.docId)
@@ -83,11 +88,25 @@ final class Approval {
             new Waiting(
                 "their DocIDs are not derived from their keys, so a later write of such a key would create a second document. Choose write-once if none is written again",
                 false);
+      } else if (!(candidate.outcome instanceof Waiting)
+          && isRecovering
+          && mayBeRepeated(transaction, candidate)) {
+        candidate.outcome =
+            new Waiting(
+                "this node has started, and still asks its peers for commits that it has lost",
+                false);
       }
       if (candidate.outcome == null) {
         asked.add(candidate);
       }
     }
+  }
+
+  /** Returns whether an eviction would remove an own write that can lose against other commits. */
+  private static boolean mayBeRepeated(Transaction transaction, Candidate candidate) {
+    return !candidate.isCut
+        && candidate.tip.height() > 1
+        && new OwnCommits(transaction.commits()).ownHead(candidate.tip.heads()).isPresent();
   }
 
   /** Returns whether a write of a document's key would not meet its marker. */

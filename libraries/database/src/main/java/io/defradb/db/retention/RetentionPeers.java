@@ -56,6 +56,14 @@ public interface RetentionPeers {
   }
 
   /**
+   * Returns whether commits may still return that this node has lost by a restore. A later write
+   * that loses against them is then repeated, which needs its document.
+   */
+  default boolean awaitsLostCommits(Transaction transaction) {
+    return false;
+  }
+
+  /**
    * Returns whether this node compares the whole collection with its peers, to fetch what it lacks.
    */
   default boolean subscribes(Transaction transaction, CollectionVersion collection) {

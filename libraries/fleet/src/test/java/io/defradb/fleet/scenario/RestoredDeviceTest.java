@@ -8,8 +8,10 @@ import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -78,5 +80,38 @@ class RestoredDeviceTest {
     fleet.run(Duration.ofMinutes(5));
 
     assertThat(states(hub)).containsExactly("alarm");
+  }
+
+  @Test
+  void givenARecoveryThatTakesLongerThanAnEviction_thenTheLaterWriteWins() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML + "hubs: [{name: hub-a}]\nretention: [{collection: Pump, evictAfter: 10s}]",
+            true);
+    SimulatedMember device = fleet.join("pump", "", Map.of());
+    fleet.run(Duration.ofSeconds(10));
+    SimulatedDisk.Copy copy = device.disk().copy();
+    run(fleet, device);
+    var random = new Random(1);
+    DocId busy = create(device, "busy", "running");
+    for (int i = 0; i < 20; i++) {
+      byte[] image = new byte[100_000];
+      random.nextBytes(image);
+      String json = "{\"state\":\"%s\"}".formatted(HexFormat.of().formatHex(image));
+      device.replica().update("Pump", busy, json);
+    }
+    device.replica().update("Pump", busy, "{\"state\":\"idle\"}");
+    fleet.await("they are evicted", () -> states(device).isEmpty());
+    device.kill();
+    device.disk().restore(copy);
+    fleet.network.limitRate(50_000);
+
+    device.start();
+    create(device, "p", "alarm");
+    fleet.await("the large document has returned", () -> states(device).contains("idle"));
+    fleet.await("all is evicted again", () -> states(device).isEmpty());
+
+    assertThat(states(fleet.hub)).containsExactlyInAnyOrder("alarm", "idle");
   }
 }

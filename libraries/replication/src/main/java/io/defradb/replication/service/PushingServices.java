@@ -19,6 +19,7 @@ import io.defradb.replication.job.retention.FetchFilter;
 import io.defradb.replication.job.retention.KeeperAudit;
 import io.defradb.replication.job.retention.NetworkRetention;
 import io.defradb.replication.protocol.batch.BatchSender;
+import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.identity.ClonedPeers;
 import io.defradb.replication.protocol.identity.PeerIdentities;
 import io.defradb.replication.protocol.keeper.KeeperServer;
@@ -66,7 +67,7 @@ final class PushingServices implements AutoCloseable {
             transport.views,
             new BatchSender(host, transport.pacer),
             transport.pacer,
-            this::awaitStart);
+            peer -> awaitStart(host, peer));
 
     replicators =
         new Replicators(
@@ -111,7 +112,8 @@ final class PushingServices implements AutoCloseable {
     retention = context.served().retention();
     audit = new KeeperAudit(host, database, context.scheduler());
     host.listen(audit);
-    retention.connect(new NetworkRetention(host, database, replicators, audit));
+    retention.connect(
+        new NetworkRetention(host, database, replicators, audit, recovery::isRecovering));
     erasure =
         new ErasureExchange(
             host,
@@ -130,8 +132,15 @@ final class PushingServices implements AutoCloseable {
         .forEach(transport.protocols::serve);
   }
 
-  private CompletionStage<?> awaitStart(PeerId peer) {
-    return recovery.awaitStart(peer);
+  /**
+   * Release 1eb69326, which has no checks, drops a push to an erased document without saying so.
+   * Its orders are read first, so that the erasure finds the write undelivered and reports it.
+   */
+  private CompletionStage<?> awaitStart(Host host, PeerId peer) {
+    CompletionStage<?> started = recovery.awaitStart(peer);
+    return host.peers().protocols(peer).contains(ExchangeProtocol.CHECK_ID)
+        ? started
+        : erasure.awaitOrders(peer).thenCombine(started, (read, known) -> true);
   }
 
   /** Returns the progress of each replicator, with the problems of its peer's identity. */

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.ErasureStatus.State;
@@ -12,6 +14,7 @@ import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.replication.Problem;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;
@@ -393,5 +396,27 @@ class PeerErasureTest extends RetentionNodes {
 
     assertThat(state(hub, order, far)).isEqualTo(State.FORGOTTEN);
     assertThat(hub.erasures().status(order).isComplete()).isTrue();
+  }
+
+  /** Such a peer would acknowledge the push, and not say that it has dropped it. */
+  @Test
+  void givenAPeerOfRelease1eb69326_whenAWriteAwaitsIt_thenItsOrdersAreReadBeforeThePush() {
+    hub.removeChecks();
+    restart(hub);
+    List<DocId> all = IntStream.range(0, 100).mapToObj(i -> create(edge, "r" + i)).toList();
+    DocId last = all.get(99);
+    run(30);
+    edge.kill();
+    all.forEach(docId -> erase(hub, docId));
+    network.part("edge", "hub");
+    edge.start();
+    increment(edge, last, 1);
+
+    network.join("edge", "hub");
+    run(120);
+
+    assertThat(hub.countProblems(Problem.Cause.DELETED_DOCUMENT)).isZero();
+    assertThat(edge.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.ERASED, READING, 1, List.of(last)));
   }
 }

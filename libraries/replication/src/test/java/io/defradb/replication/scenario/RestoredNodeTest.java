@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.PeerStatus;
@@ -216,6 +217,33 @@ class RestoredNodeTest {
     assertThat(edge.replication().account().entries())
         .singleElement()
         .returns(List.of(docId.text()), AccountEntry::samples);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SIGNED, true, 0", "NONE, true, 0", "SIGNED, false, 600"})
+  void givenAnEqualDocumentCreatedWhileTheTargetIsAway_whenItsLostDeletionReturns_thenItIsLost(
+      Proof proof, boolean isRestarted, int backlog) {
+    begin(proof, false);
+    DocId docId = create(edge, "Turbine", "{\"serial\":\"t-8\"}");
+    edge.replica().delete("Turbine", docId);
+    run(5);
+    hub.kill();
+    restore();
+    for (int i = 0; i < backlog; i++) {
+      create(edge, "Turbine", "{\"serial\":\"" + i + "\"}");
+    }
+    create(edge, "Turbine", "{\"serial\":\"t-8\"}");
+    run(60);
+    if (isRestarted) {
+      edge.kill();
+      edge.start();
+    }
+    hub.start();
+    run(10 * 60);
+
+    assertThat(edge.replica().state()).isEqualTo(hub.replica().state());
+    assertThat(edge.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.DELETED_ID, "Turbine", 1, List.of(docId)));
   }
 
   @Test

@@ -50,6 +50,9 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   private static final Backoff BACKOFF =
       Backoff.doubling(Duration.ofSeconds(2), Duration.ofMinutes(30));
 
+  /** Longest time for which a caller waits for a peer's orders. */
+  private static final Duration READ_LIMIT = Duration.ofSeconds(10);
+
   private final Host host;
   private final Signer key;
   private final Database database;
@@ -65,6 +68,9 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
 
   /** The last notice that each connected peer has received. */
   private final Map<PeerId, Bytes> announced = new ConcurrentHashMap<>();
+
+  /** The reads of connected peers that callers have awaited. */
+  private final Map<PeerId, CompletableFuture<Boolean>> awaited = new ConcurrentHashMap<>();
 
   /** Creates the service. {@code key} is the private key of the host's peer ID. */
   public ErasureExchange(
@@ -118,6 +124,24 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
     follower.catchUpAfterRestore(this::sourcesOfOrders);
   }
 
+  /**
+   * Completes when this node has read a peer's orders on its current connection, or after some
+   * seconds. Never fails and does not block.
+   */
+  public CompletionStage<?> awaitOrders(PeerId peer) {
+    if (!host.isConnected(peer) || !isCapable(peer)) {
+      return CompletableFuture.completedFuture(true);
+    }
+    var read = new CompletableFuture<Boolean>();
+    CompletableFuture<Boolean> earlier = awaited.putIfAbsent(peer, read);
+    if (earlier != null) {
+      return earlier;
+    }
+    host.loop().schedule(READ_LIMIT, () -> read.complete(true));
+    reads.request(peer);
+    return read;
+  }
+
   private List<PeerId> sourcesOfOrders(Transaction transaction) {
     return nodes(transaction).stream()
         .filter(rules()::isSourceOfOrders)
@@ -138,7 +162,12 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   }
 
   private CompletionStage<Outcome> read(PeerId peer) {
-    return follower.follow(peer).thenApply(isSettled -> isSettled ? Outcome.DONE : Outcome.RETRY);
+    return follower
+        .follow(peer)
+        .whenComplete(
+            (isSettled, failure) ->
+                Optional.ofNullable(awaited.get(peer)).ifPresent(read -> read.complete(true)))
+        .thenApply(isSettled -> isSettled ? Outcome.DONE : Outcome.RETRY);
   }
 
   /** Tells a peer if this node has records that it may lack. */
@@ -187,6 +216,7 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   @Override
   public void disconnected(Connection connection) {
     contacts.changed(connection.remotePeer());
+    awaited.remove(connection.remotePeer());
     announced.remove(connection.remotePeer());
   }
 

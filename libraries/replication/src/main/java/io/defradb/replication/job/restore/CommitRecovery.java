@@ -75,6 +75,7 @@ public final class CommitRecovery implements ConnectionListener {
   private final Executor workers;
   private final Scheduler scheduler;
   private final long startSeq;
+  private final ReturnedDeletions deletions;
   private final Map<PeerId, Target> targets = new ConcurrentHashMap<>();
 
   public CommitRecovery(
@@ -94,6 +95,7 @@ public final class CommitRecovery implements ConnectionListener {
     this.workers = scheduler.workers();
     this.scheduler = scheduler;
     this.startSeq = database.read(transaction -> transaction.log().newestSeq());
+    this.deletions = new ReturnedDeletions(database, startSeq);
   }
 
   /** Continues with all targets. Call it at the start of the node and then periodically. */
@@ -109,6 +111,9 @@ public final class CommitRecovery implements ConnectionListener {
             commitReturn.views().rules().flows(),
             replicators.takeLostWrites(target.peer));
       }
+    }
+    if (!database.read(replicators::awaitedPeers).isEmpty()) {
+      deletions.begin();
     }
   }
 
@@ -132,6 +137,12 @@ public final class CommitRecovery implements ConnectionListener {
       host.loop().schedule(START_LIMIT, () -> started.complete(true));
     }
     return started;
+  }
+
+  /** Returns whether this run has not asked a target yet, or is fetching what it has listed. */
+  public boolean isRecovering(PeerId peer) {
+    Target target = targets.get(peer);
+    return target == null || target.isAwaited;
   }
 
   @Override
@@ -182,6 +193,9 @@ public final class CommitRecovery implements ConnectionListener {
 
     /** Whether the flows may have changed since the peer has last named the scope. */
     private volatile boolean isScopeDue;
+
+    /** A failed attempt also ends the wait, because only an eviction may remove its cause. */
+    private volatile boolean isAwaited = true;
 
     private volatile boolean hasPassed;
     private volatile long advancedSeq;
@@ -279,9 +293,23 @@ public final class CommitRecovery implements ConnectionListener {
       if (protocols.isEmpty()) {
         return Outcome.Step.WAIT.now(); // resumed when they are known
       }
-      if (isSearched || !protocols.contains(ExchangeProtocol.ID)) {
-        return searchHeads();
+      isAwaited = true;
+      boolean isListed = !isSearched && protocols.contains(ExchangeProtocol.ID);
+      return CompletableFuture.completedFuture(isListed)
+          .thenCompose(canList -> canList ? fetchListed() : searchHeads())
+          .whenComplete(
+              (outcome, failure) -> isAwaited = failure != null && !host.isConnected(peer))
+          .thenApplyAsync(this::endRecovery, workers);
+    }
+
+    private Outcome endRecovery(Outcome outcome) {
+      if (outcome.equals(Outcome.DONE)) {
+        deletions.end();
       }
+      return outcome;
+    }
+
+    private CompletionStage<Outcome> fetchListed() {
       // The peer's later entries from this node are of this run, and may be a large backlog.
       Bytes end = firstEnd;
       return (end == null
@@ -326,7 +354,7 @@ public final class CommitRecovery implements ConnectionListener {
 
     private CompletionStage<Boolean> continueAfter(
         SentPage page, Bytes position, Bytes end, boolean isComplete) {
-      new ReturnedDeletions(database, startSeq).resolve(page.commits());
+      deletions.examine(peer, page.commits());
       if (!hasSameScope(page)) {
         firstEnd = null;
         resume();

@@ -3,44 +3,122 @@ package io.defradb.replication.job.restore;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.LocalState;
+import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.reader.SentCommit;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
- * Removes documents from the account that a restored node has deleted itself. It pushes the commits
- * of its copy again, and the peer responds that it has deleted their documents. Nothing is lost if
- * that deletion was made after these commits.
+ * Decides whether a restored node has lost a write to a document that it had deleted itself. The
+ * deletion follows all of its commits in both cases. A commit of the copy is older than the
+ * deletion, and nothing is lost. A commit since the restore is a new write, which only equals an
+ * earlier one. Thread-safe; its methods use the store.
  *
- * @param startSeq the end of the log when the node started. A later commit is a new write, even if
- *     it equals one that the deletion has followed
+ * <pre>
+ * 'b' -> the end of the log at the first start since the last recovery, in the space of replicators
+ * </pre>
  */
-record ReturnedDeletions(Database database, long startSeq) {
+final class ReturnedDeletions {
   private static final List<Reason> REASONS = List.of(Reason.DELETED_ID, Reason.DELETED_DOCUMENT);
+  private static final byte[] START_KEY = {'b'};
+
+  private final Database database;
+
+  /** The end of the log of the copy, if the node was restored. */
+  private final long copySeq;
+
+  private boolean hasBegun;
+  private boolean hasEnded;
+
+  /** Reads the stored start. {@code startSeq} is the end of the log when the node started. */
+  ReturnedDeletions(Database database, long startSeq) {
+    this.database = database;
+    this.copySeq =
+        database.read(
+            transaction -> {
+              byte[] stored = transaction.local().get(Space.REPLICATOR, START_KEY);
+              return stored == null ? startSeq : new ByteSource(stored).varint();
+            });
+  }
+
+  /** Stores the start, because the node may be restarted before it reaches a peer. */
+  synchronized void begin() {
+    if (!hasBegun && !hasEnded) {
+      byte[] start = new ByteSink().varint(copySeq).toBytes();
+      hasBegun = write(local -> local.put(Space.REPLICATOR, START_KEY, start));
+    }
+  }
+
+  /** Deletes the stored start, because a peer has returned all that was lost. */
+  synchronized void end() {
+    if (!hasEnded) {
+      hasEnded = write(local -> local.delete(Space.REPLICATOR, START_KEY));
+    }
+  }
+
+  /** Returns false if the disk is full. */
+  private boolean write(Consumer<LocalState> change) {
+    try {
+      ConflictRetry.OWN.commit(database, transaction -> change.accept(transaction.local()));
+      return true;
+    } catch (DefraException failure) {
+      if (failure.code() != ErrorCode.STORAGE_FULL) {
+        throw failure;
+      }
+      return false;
+    }
+  }
 
   /** Examines the commits that a peer has from this node, after the lost ones were fetched. */
-  void resolve(List<SentCommit> sent) {
+  void examine(PeerId peer, List<SentCommit> sent) {
     List<SentCommit> deletions =
         database.read(
             transaction -> sent.stream().filter(it -> followsAllWrites(transaction, it)).toList());
     if (!deletions.isEmpty()) {
       ConflictRetry.OWN.commit(
-          database, transaction -> deletions.forEach(it -> resolve(transaction, it)));
+          database, transaction -> deletions.forEach(it -> record(transaction, peer, it)));
     }
   }
 
-  private static void resolve(Transaction transaction, SentCommit deletion) {
+  private void record(Transaction transaction, PeerId peer, SentCommit deletion) {
     var account = new AccountStore(transaction);
+    var own = new OwnCommits(transaction.commits());
+    List<Cid> heads = List.of(deletion.cid());
     List<DocId> document = List.of(new DocId(deletion.document()));
-    REASONS.forEach(reason -> account.resolve(reason, deletion.collection(), document));
+    if (!own.hasAny(heads, copySeq, any -> true)) {
+      REASONS.forEach(reason -> account.resolve(reason, deletion.collection(), document));
+    } else if (isFrom(peer, deletion, transaction)) {
+      boolean isNew = own.hasAny(heads, copySeq, entry -> entry.op() == LogEntry.Op.CREATE);
+      account.add(
+          isNew ? Reason.DELETED_ID : Reason.DELETED_DOCUMENT, deletion.collection(), document);
+    }
   }
 
-  private boolean followsAllWrites(Transaction transaction, SentCommit commit) {
+  /** Returns false for a deletion of another node, which this node has only passed on. */
+  private static boolean isFrom(PeerId peer, SentCommit deletion, Transaction transaction) {
+    var origin = new Origin.Remote(peer.toString());
+    return transaction
+        .commits()
+        .entry(deletion.cid())
+        .filter(it -> it.origin().equals(origin))
+        .isPresent();
+  }
+
+  private static boolean followsAllWrites(Transaction transaction, SentCommit commit) {
     CommitReader commits = transaction.commits();
     DocId docId = commit.docId();
     return docId != null
@@ -48,7 +126,6 @@ record ReturnedDeletions(Database database, long startSeq) {
             .entry(commit.cid())
             .filter(entry -> entry.op() == LogEntry.Op.DELETE && !OwnCommits.isOwn(entry))
             .isPresent()
-        && commits.compositeHeads(docId).filter(List.of(commit.cid())::equals).isPresent()
-        && !new OwnCommits(commits).hasAny(List.of(commit.cid()), startSeq, any -> true);
+        && commits.compositeHeads(docId).filter(List.of(commit.cid())::equals).isPresent();
   }
 }

@@ -26,10 +26,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 
-/** Gives retention the responses of keepers, and the progress of replicators. Thread-safe. */
+/**
+ * Gives retention the responses of keepers, and the progress of replicators. Thread-safe.
+ *
+ * @param isRecovering tests whether a replicator's target may still return lost commits
+ */
 public record NetworkRetention(
-    Host host, Database database, Replicators replicators, KeeperAudit keeperAudit)
+    Host host,
+    Database database,
+    Replicators replicators,
+    KeeperAudit keeperAudit,
+    Predicate<PeerId> isRecovering)
     implements RetentionPeers {
 
   @Override
@@ -92,6 +101,11 @@ public record NetworkRetention(
                               + (host.isConnected(peer) ? "" : ", and is not connected"))));
     }
     return holds;
+  }
+
+  @Override
+  public boolean awaitsLostCommits(Transaction transaction) {
+    return replicators.awaitedPeers(transaction).stream().anyMatch(isRecovering);
   }
 
   @Override
