@@ -65,7 +65,7 @@ final class SummarizedCommits implements OfferedCommits {
    * Creates the offer before the summary is applied.
    *
    * @param counters the names of the counters that the summary changes
-   * @param namesBlocks whether the summary claims to include blocks of this node
+   * @param namesBlocks whether the summary claims to include blocks that its commits do not prove
    * @param before the stored document; {@code null} if there is none
    * @param after the record to which the summary is applied
    */

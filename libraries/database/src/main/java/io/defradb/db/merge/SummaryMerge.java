@@ -129,7 +129,7 @@ final class SummaryMerge {
             docId,
             commits,
             changed,
-            !summary.included().isEmpty(),
+            !summary.included().isEmpty() || hasUnlinkedHead(own, theirs, commits),
             merger.record(collection, docId),
             record,
             isFromSender(own.heads()));
@@ -156,6 +156,19 @@ final class SummaryMerge {
     storeCut(cut, theirs, sums, first);
     dropPendingBlocks();
     return new MergeOutcome.Applied(commits.size(), List.of(), violations);
+  }
+
+  /** Returns whether the summary raises a field by a block that none of the commits has written. */
+  private static boolean hasUnlinkedHead(
+      SummarizedState own, SummarizedState theirs, List<PlannedCommit> commits) {
+    Set<DagLink> links =
+        commits.stream().flatMap(it -> it.block().links().stream()).collect(Collectors.toSet());
+    return theirs.fields().entrySet().stream()
+        .anyMatch(
+            field ->
+                field.getValue().stream()
+                    .filter(head -> head.height() > own.height(field.getKey()))
+                    .anyMatch(head -> !links.contains(new DagLink(field.getKey(), head.cid()))));
   }
 
   private Set<Cid> missingKeys(Set<Cid> fetched) {

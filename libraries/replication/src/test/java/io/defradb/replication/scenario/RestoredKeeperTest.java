@@ -3,13 +3,20 @@ package io.defradb.replication.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.crdt.Delta;
+import io.defradb.dag.Block;
+import io.defradb.dag.BlockCodec;
 import io.defradb.db.BlockMerger;
+import io.defradb.db.CommitAdmission;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.OfferedCommit;
+import io.defradb.db.OfferedCommits;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.policy.RetentionPolicy;
@@ -18,11 +25,15 @@ import io.defradb.db.summary.CounterSum;
 import io.defradb.db.summary.SummaryReader;
 import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +44,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes agree again after their keeper has lost commits that they have cut. */
 class RestoredKeeperTest extends RetentionNodes {
@@ -439,5 +451,58 @@ class RestoredKeeperTest extends RetentionNodes {
     assertThat(total(hub)).isEqualTo(35).isEqualTo(total(edge));
     assertThat(Stream.of(hub, edge).flatMap(it -> it.replication().account().entries().stream()))
         .containsExactly(AccountEntry.of(Reason.COUNTER_INEXACT, READING, 1, List.of(docId)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenASummaryWithAFieldHeadThatNoCommitHasWritten_thenItIsJudgedAsAFurtherWrite(
+      boolean isForged) {
+    run(5);
+    write(edge, "{\"name\":\"renamed\"}");
+    Cid head = edge.replica().tips().keySet().iterator().next();
+    Map<Cid, Bytes> blocks = new HashMap<>(edge.replica().below(head));
+    blocks.put(head, edge.replica().raw(head));
+    String version = BlockCodec.decode(blocks.get(head).unsafeArray()).delta().schemaVersionId();
+    var note = new Delta.Lww(docId, "note", 1L << 40, version, Bytes.hex("6161"));
+    byte[] forged = BlockCodec.encode(new Block(note, List.of(), List.of(), null, null));
+    blocks.put(BlockCodec.cid(forged), Bytes.wrap(forged));
+    var field = new DocumentSummary.Field(List.of(BlockCodec.cid(forged)), Bytes.EMPTY);
+    var summary =
+        new DocumentSummary(
+            true,
+            List.of(head),
+            isForged ? Map.of("note", field) : Map.of(),
+            List.of(head),
+            List.of(),
+            Map.of());
+    List<OfferedCommit> judged = new ArrayList<>();
+    var admission =
+        new CommitAdmission() {
+          @Override
+          public boolean isAuthorized(OfferedCommit commit) {
+            return true;
+          }
+
+          @Override
+          public boolean isOwn(OfferedCommit commit) {
+            return false;
+          }
+
+          @Override
+          public void requireStorable(OfferedCommits commits) {}
+
+          @Override
+          public void requireApplicable(OfferedCommits commits) {
+            judged.addAll(commits.list());
+          }
+        };
+
+    try (Transaction transaction =
+        hub.replica().database().begin(new Origin.Remote(edge.id().toString()))) {
+      CollectionVersion collection = transaction.catalog().requireByName(READING);
+      transaction.merger().mergeSummary(collection, docId, summary, blocks, admission, () -> {});
+    }
+
+    assertThat(judged).hasSize(isForged ? 2 : 1);
   }
 }
