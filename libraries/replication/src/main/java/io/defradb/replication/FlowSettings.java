@@ -33,7 +33,10 @@ public interface FlowSettings {
     return false;
   }
 
-  /** Returns the flow that this node runs with a peer. A hub runs none with its devices. */
+  /**
+   * Returns the flow that this node runs with a peer. A hub runs none with its devices. A device's
+   * flow can select nothing, as after its end.
+   */
   default Optional<Flow> flow(PeerId peer, CollectionVersion collection) {
     return Optional.empty();
   }

@@ -82,9 +82,9 @@ public enum Reason {
           + " not compare their increments. Check the totals, and add what is missing."),
   RETURN_REJECTED(
       State.WITHHELD,
-      "A device that only reads the documents has changes that this hub has lost. Their history is"
-          + " cut, so only a writer can state them. Let the device's role write, or truncate the"
-          + " collection on the device and acknowledge this.");
+      "This device has received changes that its hub lacks, and only a writer can return them,"
+          + " because they are unsigned, cut or protected. Start their author or another hub, let"
+          + " this device's role write the documents, or truncate the collection here.");
 
   private final State state;
   private final String remedy;

@@ -139,30 +139,10 @@ final class MergeTransactions {
                       new AccountStore(transaction)
                           .add(Reason.COUNTER_INEXACT, collection.name(), List.of(docId)));
       rights.requireComplete();
-      if (outcome instanceof MergeOutcome.Applied applied) {
-        if (applied.commits() > 0) {
-          new AccountStore(transaction)
-              .resolve(Reason.RETURN_REJECTED, collection.name(), List.of(docId));
-        }
+      if (outcome instanceof MergeOutcome.Applied) {
         transaction.commit();
       }
       return outcome;
-    } catch (DefraException e) {
-      if (e.code() == ErrorCode.NOT_ADMITTED) {
-        ConflictRetry.OWN.commit(
-            database, transaction -> noteRejected(transaction, request, docId));
-      }
-      throw e;
-    }
-  }
-
-  private void noteRejected(Transaction transaction, MergeRequest request, DocId docId) {
-    CollectionVersion collection =
-        MergeQueue.collection(transaction.catalog(), request.collectionId());
-    var account = new AccountStore(transaction);
-    if (admissions.onlyReturns(request.peerId(), collection)
-        && !account.named(Reason.RETURN_REJECTED, collection.name()).contains(docId)) {
-      account.add(Reason.RETURN_REJECTED, collection.name(), List.of(docId));
     }
   }
 

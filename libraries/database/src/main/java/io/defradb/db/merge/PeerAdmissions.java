@@ -9,11 +9,6 @@ public interface PeerAdmissions {
   /** Returns whether a peer may deliver commits of a collection, before any is examined. */
   boolean admitsSender(String peerId, CollectionVersion collection);
 
-  /** Returns whether a peer only returns the commits of others, so that it reports no rejection. */
-  default boolean onlyReturns(String peerId, CollectionVersion collection) {
-    return false;
-  }
-
   /**
    * Begins a transaction that merges requests of one peer.
    *

@@ -22,7 +22,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 
 /** Derives from the fleet's status which members compare which collections with which hub. */
 final class CheckPlan {
@@ -37,6 +39,7 @@ final class CheckPlan {
   private final FleetCheck.Request request;
   private final List<String> collections;
   private final Catalog catalog;
+  private final BiPredicate<PeerId, CollectionVersion> mayReturn;
 
   /** A node that takes part in a comparison. */
   record Node(String name, PeerId id) {}
@@ -50,13 +53,16 @@ final class CheckPlan {
    *
    * @param members the members that this node knows
    * @param linkedHub the hub with which this node exchanges its flows, if it is a device
+   * @param mayReturn selects the collections that a device compares even without a flow
    */
   CheckPlan(
       FleetState state,
       List<MemberStatus> members,
       Optional<PeerId> linkedHub,
       Catalog catalog,
+      BiPredicate<PeerId, CollectionVersion> mayReturn,
       FleetCheck.Request request) {
+    this.mayReturn = mayReturn;
     this.state = state;
     this.description = state.description().orElseThrow();
     this.request = request;
@@ -156,7 +162,12 @@ final class CheckPlan {
         hubId.flatMap(state.charter()::hub).map(it -> new Node(it.name(), it.peer())).orElse(null);
     // The status appends a part of the peer ID to a name that several members have.
     String name = device.name().replaceFirst("~.*", "");
-    for (String collection : flows(device.role(), name, device.labels())) {
+    Set<String> compared = new TreeSet<>(flows(device.role(), name, device.labels()));
+    collections.stream()
+        .flatMap(collection -> catalog.activeByName(collection).stream())
+        .filter(collection -> mayReturn.test(id(device), collection))
+        .forEach(collection -> compared.add(collection.name()));
+    for (String collection : compared) {
       if (hub == null) {
         skip(device.name(), "", collection, Cause.SILENT, "no hub is connected to the member");
       } else {

@@ -57,7 +57,15 @@ public final class CheckRun {
     this.plan =
         links
             .database()
-            .read(it -> new CheckPlan(state, members, linkedHub, it.catalog(), request));
+            .read(
+                it ->
+                    new CheckPlan(
+                        state,
+                        members,
+                        linkedHub,
+                        it.catalog(),
+                        (device, collection) -> links.checks().mayReturn(it, device, collection),
+                        request));
   }
 
   /** Starts the comparisons. Cancelling the result starts no further ones. */

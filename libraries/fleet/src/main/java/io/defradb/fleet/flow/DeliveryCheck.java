@@ -68,13 +68,21 @@ final class DeliveryCheck {
     this.confirmations = scope.task(Backoff.LOCAL, this::confirm);
   }
 
-  /** Begins or resumes the check. Call it before the replicator is configured. */
-  void start() {
+  /**
+   * Begins or resumes the check. Call it before the replicator is configured.
+   *
+   * @param sendsNothing whether no flow goes up. Flows that have ended may have sent any commit
+   *     then
+   */
+  void start(boolean sendsNothing) {
     long acknowledged;
     try (Transaction transaction = services.database().begin(true)) {
       var progress = new PushProgress(transaction, hub);
       acknowledged =
-          progress.filters().keySet().stream().mapToLong(progress::position).max().orElse(0);
+          progress.filters().keySet().stream()
+              .mapToLong(progress::position)
+              .max()
+              .orElse(sendsNothing ? transaction.log().newestSeq() : 0);
     }
     scope.after(
         client.check(new PullRequest.Check(load().position(), List.of())),
@@ -201,8 +209,8 @@ final class DeliveryCheck {
     Map<String, String> filters;
     try (Transaction transaction = services.database().begin(true)) {
       var progress = new PushProgress(transaction, hub);
-      seq = progress.acknowledgedSeq();
       filters = progress.filters();
+      seq = filters.isEmpty() ? load().checked() : progress.acknowledgedSeq();
       isBehind = progress.isBehind();
     }
     if (seq > load().confirmed()) {

@@ -86,7 +86,7 @@ final class HubSession implements FollowerListener {
     scope.execute(
         () -> {
           context.pushes().begin(hub, context.plan().get());
-          delivery.start();
+          delivery.start(context.plan().get().pushed().isEmpty());
           refresh();
         });
   }

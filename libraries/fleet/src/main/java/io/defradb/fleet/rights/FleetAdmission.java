@@ -27,19 +27,21 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
   }
 
   /**
-   * A device that only reads a collection may have the last copy of what a restored hub has lost.
+   * A device that only reads a collection, or has read it earlier, may have the last copy of what a
+   * restored hub has lost.
    */
   @Override
   public boolean onlyReturns(PeerId peer, CollectionVersion collection) {
     return sharing.pair(peer).filter(pair -> onlyReturns(pair, collection)).isPresent();
   }
 
-  private static boolean onlyReturns(Pair pair, CollectionVersion collection) {
+  private boolean onlyReturns(Pair pair, CollectionVersion collection) {
     return pair.isHub(pair.self())
         && pair.isDescribed(collection)
         && pair.state().listed(pair.peer().peer()).isEmpty()
         && !receives(pair, collection)
-        && pair.access(pair.peer(), collection).readable().isPresent();
+        && (pair.access(pair.peer(), collection).readable().isPresent()
+            || !directory.grantedFilters(pair.peer().peer(), collection.collectionId()).isEmpty());
   }
 
   @Override

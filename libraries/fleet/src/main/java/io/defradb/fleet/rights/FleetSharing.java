@@ -290,9 +290,7 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
       return Optional.of(new Flow(UNFILTERED, UNFILTERED, false));
     }
     Access own = pair.access(pair.self, collection);
-    return own.up().isEmpty() && own.readable().isEmpty()
-        ? Optional.empty()
-        : Optional.of(new Flow(own.up().orElse(""), own.down().orElse(""), true));
+    return Optional.of(new Flow(own.up().orElse(""), own.down().orElse(""), true));
   }
 
   @Override

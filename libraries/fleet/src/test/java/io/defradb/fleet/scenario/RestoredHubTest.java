@@ -38,6 +38,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hub that was restored from an older copy agrees with its devices again. */
 class RestoredHubTest {
@@ -74,9 +75,29 @@ class RestoredHubTest {
   }
 
   private void restore(SimulatedDisk.Copy copy) {
-    hub.kill();
-    hub.disk().restore(copy);
-    hub.start();
+    restore(hub, copy);
+  }
+
+  private static void restore(SimulatedMember node, SimulatedDisk.Copy copy) {
+    if (node.isRunning()) {
+      node.kill();
+    }
+    node.disk().restore(copy);
+    node.start();
+  }
+
+  /** Replaces the flows with one that no member has, because the default flow has everything. */
+  private static String withoutFlows(String yaml) {
+    return yaml.substring(0, yaml.indexOf("flows:"))
+        + (yaml.contains("roles:") ? "" : "roles: {device: {}, other: {read: [Reading]}}\n")
+        + "flows: [{collection: Reading, role: %s, direction: down}]"
+            .formatted(yaml.contains("roles:") ? "panel" : "other");
+  }
+
+  private static List<FleetCheck.Result> check(SimulatedFleet fleet) {
+    var check = fleet.hub.fleet().check(FleetCheck.Request.ALL).toCompletableFuture();
+    fleet.await("the check has ended", check::isDone);
+    return check.join().comparisons().stream().map(FleetCheck.Comparison::result).toList();
   }
 
   private static long cutCommits(SimulatedMember node) {
@@ -119,7 +140,7 @@ class RestoredHubTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"both, label", "down, label", "both, flow", "down, flow"})
+  @CsvSource({"both, label", "down, label", "both, flow", "down, flow", "both, end", "down, end"})
   void givenLostWritesThatHaveLeftTheFlowOfTheirOnlyHolder_thenTheyReturn(
       String direction, String changed) {
     String yaml =
@@ -145,19 +166,15 @@ class RestoredHubTest {
     if (changed.equals("label")) {
       var change = new MemberChange("pump", "", Map.of("site", "south"), Set.of());
       sites.hub.fleet().change(change, Confirmation.GIVEN);
+    } else if (changed.equals("end")) {
+      SimulatedFleet.apply(sites.hub, withoutFlows(yaml));
     } else {
       SimulatedFleet.apply(sites.hub, yaml.replace("site = ${label.site}", "note = ${name}"));
     }
     sites.run(Duration.ofSeconds(30));
-    var check = sites.hub.fleet().check(FleetCheck.Request.ALL).toCompletableFuture();
-    sites.await("the check has ended", check::isDone);
-    assertThat(check.join().comparisons())
-        .extracting(FleetCheck.Comparison::result)
-        .containsExactly(FleetCheck.Result.EQUAL);
+    assertThat(check(sites)).containsExactly(FleetCheck.Result.EQUAL);
 
-    sites.hub.kill();
-    sites.hub.disk().restore(copy);
-    sites.hub.start();
+    restore(sites.hub, copy);
     sites.run(Duration.ofMinutes(3));
 
     assertThat(readings(sites.hub)).isEqualTo(written);
@@ -180,8 +197,10 @@ class RestoredHubTest {
     fleet.await("the register has returned", () -> readings(hub).toString().contains("edition 19"));
     fleet.run(Duration.ofMinutes(2));
     assertThat(readings(hub).stream().mapToLong(it -> it.get("total").asLong()).sum()).isEqualTo(7);
-    assertThat(hub.replication().account().entries())
+    assertThat(panel.replication().account().entries())
         .containsExactly(AccountEntry.of(Reason.RETURN_REJECTED, READING, 1, List.of(counted)));
+    fleet.awaitState(hub, "panel", MemberStatus.State.FAILING);
+    assertThat(check(fleet)).containsExactly(FleetCheck.Result.DIFFERENT);
 
     SimulatedFleet.apply(
         hub, YAML.replace("{read: [Reading]}", "{read: [Reading], write: [Reading]}"));
@@ -189,6 +208,84 @@ class RestoredHubTest {
     hub.start();
     fleet.await("they agree", () -> readings(hub).equals(readings(panel)));
     assertThat(hub.replication().account().entries()).isEmpty();
+    fleet.awaitState(hub, "panel", MemberStatus.State.OK);
+  }
+
+  @Test
+  void givenACutCounterThatOnlyAPanelHas_whenItsAuthorReturns_thenNothingStaysWithheld() {
+    SimulatedMember panel = fleet.join("panel", "panel", Map.of("disk", "small"));
+    SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "north"));
+    DocId docId = create(meter);
+    fleet.run(Duration.ofSeconds(20));
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    change(meter, docId, "{\"total\":1}", 20);
+    meter.kill();
+    restore(copy);
+    fleet.await("it is withheld", () -> !panel.replication().account().entries().isEmpty());
+
+    meter.start();
+
+    fleet.await("it is delivered", () -> panel.replication().account().entries().isEmpty());
+    assertThat(total(hub)).isEqualTo(27).isEqualTo(total(panel));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kept", "narrowed", "ended"})
+  void givenUnsignedWritesThatOnlyAReaderHas_thenTheyAreWithheldUntilTheHubHasThem(String flow) {
+    String yaml =
+        YAML.substring(0, YAML.indexOf("roles:"))
+            + "flows: [{collection: Reading, direction: down}]";
+    var sites = new SimulatedFleet(1, yaml, true);
+    SimulatedMember panel = sites.join("panel", "device", Map.of());
+    sites.run(Duration.ofSeconds(10));
+    SimulatedDisk.Copy copy = sites.hub.disk().copy();
+    sites.hub.kill();
+    sites.hub.removeSignatures();
+    sites.hub.start();
+    DocId docId = create(sites.hub);
+    sites.await("the panel has it", () -> readings(panel).size() == 1);
+    if (!flow.equals("kept")) {
+      SimulatedFleet.apply(
+          sites.hub,
+          flow.equals("ended")
+              ? withoutFlows(yaml)
+              : yaml.replace("down}", "down, filter: 'site = ${name}'}"));
+    }
+    sites.run(Duration.ofSeconds(30));
+    assertThat(check(sites)).containsExactly(FleetCheck.Result.EQUAL);
+    sites.hub.kill();
+    SimulatedDisk.Copy newer = sites.hub.disk().copy();
+
+    restore(sites.hub, copy);
+
+    sites.run(Duration.ofMinutes(1));
+    sites.awaitState(sites.hub, "panel", MemberStatus.State.FAILING);
+    assertThat(panel.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.RETURN_REJECTED, READING, 1, List.of(docId)));
+    assertThat(check(sites)).containsExactly(FleetCheck.Result.DIFFERENT);
+    assertThat(readings(sites.hub)).isEmpty();
+    restore(sites.hub, newer);
+    sites.run(Duration.ofMinutes(2));
+    assertThat(panel.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenLostWritesOfADeviceWhoseFlowHasEnded_thenTheyAreWithheld() {
+    SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "north"));
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    DocId docId = create(meter);
+    fleet.await("the hub has it", () -> total(hub) == 7);
+    fleet.run(Duration.ofSeconds(20));
+    SimulatedFleet.apply(hub, withoutFlows(YAML));
+    fleet.run(Duration.ofSeconds(30));
+    assertThat(meter.replication().account().entries()).isEmpty();
+
+    restore(copy);
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(readings(hub)).isEmpty();
+    assertThat(meter.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.NO_FLOW, READING, 1, List.of(docId)));
   }
 
   @Test
@@ -275,5 +372,34 @@ class RestoredHubTest {
     assertThat(SimulatedStaff.review(firm.hub, SimulatedStaff.OWNER, ann))
         .contains(new Value.Text("9"));
     assertThat(SimulatedStaff.review(firm.hub, Principal.ANONYMOUS, ann)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenAProtectedDocumentThatOnlyAReaderHas_thenItIsWithheldForLackOfRights(
+      boolean hasFlowEnded) {
+    String yaml =
+        "name: firm\nhubs: [{name: hub-a}]\nschema: |\n  "
+            + SimulatedStaff.SDL.replace("POLICY", "staff")
+            + "\npolicies:\n  staff:\n"
+            + StaffPolicy.POLICY.indent(4)
+            + "flows: [{collection: Employee, direction: down}]";
+    var firm = new SimulatedFleet(2, yaml, true);
+    SimulatedMember office = firm.join("office", "device", Map.of());
+    firm.run(Duration.ofSeconds(10));
+    SimulatedDisk.Copy copy = firm.hub.disk().copy();
+    DocId ann = SimulatedStaff.create(firm.hub, "Ann", "new");
+    firm.run(Duration.ofSeconds(20));
+    if (hasFlowEnded) {
+      SimulatedFleet.apply(firm.hub, withoutFlows(yaml).replace(READING, "Employee"));
+      firm.run(Duration.ofSeconds(20));
+    }
+
+    restore(firm.hub, copy);
+    firm.run(Duration.ofMinutes(3));
+
+    assertThat(office.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.RETURN_REJECTED, "Employee", 1, List.of(ann)));
+    assertThat(check(firm)).containsExactly(FleetCheck.Result.DIFFERENT);
   }
 }

@@ -15,6 +15,7 @@ import io.defradb.db.merge.PeerAdmissions;
 import io.defradb.db.merge.PolicyAdmission;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.merge.SenderRights;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Sharing;
@@ -46,11 +47,6 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
   }
 
   @Override
-  public boolean onlyReturns(String peerId, CollectionVersion collection) {
-    return current.get().onlyReturns(PeerId.parse(peerId), collection);
-  }
-
-  @Override
   public Session begin(Transaction transaction, String peerId, Rejections rejections) {
     return new PeerSession(transaction, PeerId.parse(peerId), rejections);
   }
@@ -78,6 +74,9 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
     public CommitAdmission admit(
         MergeRequest request, CollectionVersion collection, SenderRights rights) {
       requireSender(collection);
+      if (lacksRights(collection, request.docId())) {
+        throw rejections.ofSender(collection);
+      }
       return new PolicyAdmission(transaction, did, request, rights) {
         @Override
         public void requireStorable(OfferedCommits commits) {
@@ -98,6 +97,18 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
           }
         }
       };
+    }
+
+    /**
+     * Returns whether a protected document would arrive without an owner, so that no user could
+     * read it. A peer that only returns commits cannot state rights.
+     */
+    private boolean lacksRights(CollectionVersion collection, @Nullable DocId docId) {
+      return collection.policy() != null
+          && docId != null
+          && admission.onlyReturns(peer, collection)
+          && transaction.access().owner(collection, docId) == null
+          && transaction.commits().tip(collection, docId).isEmpty();
     }
 
     /** Returns the commits that their own authors must justify. */

@@ -79,6 +79,7 @@ public class SimulatedNode {
   private final String sdl;
   private final Replica.Protection protection;
   private boolean namesRuns = true;
+  private boolean signs = true;
   private PrivateKey key;
   private Identity identity;
   private final InstantSource clock;
@@ -165,7 +166,7 @@ public class SimulatedNode {
             disk.open(process::isAlive),
             sdl,
             namesRuns ? WriteRandom.of(random) : withoutRuns(WriteRandom.of(random)),
-            proof == Proof.SIGNED ? identity.privateKey() : null,
+            proof == Proof.SIGNED && signs ? identity.privateKey() : null,
             clock,
             protection);
     Transport transport = network.transport(name);
@@ -400,6 +401,11 @@ public class SimulatedNode {
   /** Serves the head exchange without checks from the next start on, like earlier releases. */
   public void removeChecks() {
     hasChecks = false;
+  }
+
+  /** Leaves the node's commits unsigned from the next start. */
+  public void removeSignatures() {
+    signs = false;
   }
 
   /** Lets the increments name no run from the next start, as in the Go node and in 1eb69326. */

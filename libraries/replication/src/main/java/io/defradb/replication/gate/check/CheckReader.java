@@ -8,6 +8,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.PeerAccess;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.changes.PulledEntries;
@@ -43,16 +44,30 @@ public final class CheckReader {
     this.pushes = pushes;
   }
 
-  /** Returns a collection that is exchanged with a peer. Throws COLLECTION_NOT_FOUND. */
-  public static CollectionVersion require(PeerView view, String collectionId) {
+  /**
+   * Returns a collection that is exchanged with a peer, or that a device has received from its hubs
+   * earlier. Throws COLLECTION_NOT_FOUND.
+   */
+  public static CollectionVersion require(Views views, PeerView view, String collectionId) {
+    PeerRules rules = views.rules();
     return view.collection(collectionId)
+        .or(
+            () ->
+                view.transaction()
+                    .catalog()
+                    .activeById(collectionId)
+                    .filter(
+                        it ->
+                            rules.flows().flow(view.peer(), it).isPresent()
+                                || rules.admission().onlyReturns(view.peer(), it)))
         .orElseThrow(
             () -> new DefraException(ErrorCode.COLLECTION_NOT_FOUND, "collection not found"));
   }
 
   /** Returns the identity by which a peer's view of a collection is decided. */
-  public static CompletionStage<Principal> identity(PeerAccess peer, String collectionId) {
-    return peer.readAs(null, view -> view.passesPolicy(require(view, collectionId)))
+  public static CompletionStage<Principal> identity(
+      Views views, PeerAccess peer, String collectionId) {
+    return peer.readAs(null, view -> view.passesPolicy(require(views, view, collectionId)))
         .thenCompose(
             isOpen ->
                 isOpen ? CompletableFuture.completedFuture(Principal.ANONYMOUS) : peer.identity());
@@ -61,7 +76,7 @@ public final class CheckReader {
   /** Runs a task with the heads that a peer has selected. */
   public <T> CompletionStage<T> read(
       PeerAccess peer, String collectionId, CheckedSet set, Function<HeadSet, T> task) {
-    return identity(peer, collectionId)
+    return identity(views, peer, collectionId)
         .thenCompose(
             identity ->
                 sets.read(
@@ -74,13 +89,13 @@ public final class CheckReader {
   /** Tells a peer what this node holds of the documents that it names. */
   public CompletionStage<Inquiry.Response> respond(
       PeerAccess peer, String collectionId, Inquiry inquiry) {
-    return identity(peer, collectionId)
+    return identity(views, peer, collectionId)
         .thenCompose(
             identity -> peer.readAs(identity, view -> respond(view, collectionId, inquiry)));
   }
 
   private Inquiry.Response respond(PeerView view, String collectionId, Inquiry inquiry) {
-    CollectionVersion collection = require(view, collectionId);
+    CollectionVersion collection = require(views, view, collectionId);
     Transaction transaction = view.transaction();
     ShownDocuments shown = shown(view, collectionId, inquiry.filter());
     Bytes position = inquiry.position();
@@ -103,6 +118,6 @@ public final class CheckReader {
   }
 
   private ShownDocuments shown(PeerView view, String collectionId, String filter) {
-    return new ShownDocuments(view, views, require(view, collectionId), filter);
+    return new ShownDocuments(view, views, require(views, view, collectionId), filter);
   }
 }

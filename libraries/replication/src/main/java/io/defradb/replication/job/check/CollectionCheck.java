@@ -1,7 +1,11 @@
 package io.defradb.replication.job.check;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
@@ -61,6 +65,10 @@ final class CollectionCheck {
   /** The documents that the peer has listed in its last response. */
   private Set<DocId> listedByPeer = Set.of();
 
+  /** The first of the received documents that the hub lacks, and their number. */
+  private final List<DocId> unreturned = new ArrayList<>();
+
+  private long unreturnedCount;
   private long documents;
   private long named;
   private boolean hasNewLoss;
@@ -89,9 +97,14 @@ final class CollectionCheck {
     return named;
   }
 
+  /** Returns whether the hub lacks changes that this device has received, and does not send. */
+  boolean hasUnreturned() {
+    return unreturnedCount > 0;
+  }
+
   /** Runs the check. It fails like a {@link CheckClient}. */
   CompletionStage<CheckReport> run() {
-    return CheckReader.identity(access, id)
+    return CheckReader.identity(context.gate().views(), access, id)
         .thenAccept(proven -> identity = proven)
         .thenCompose(any -> inquire(List.of()))
         .thenAccept(this::notePeer)
@@ -282,6 +295,12 @@ final class CollectionCheck {
     Verdict.Lack lack = Objects.requireNonNull(verdict.gravest());
     Finding finding = verdict.describe(lack);
     hasNewLoss |= verdict.isLostThere() && !verdict.own().isKnownLost();
+    if (verdict.own().duty() == OwnDocuments.Duty.UNSENT
+        && verdict.there() != null
+        && verdict.there().kind().isDifference()
+        && ++unreturnedCount <= AccountStore.NAMED_MAX) {
+      unreturned.add(verdict.docId());
+    }
     Finding notShown = unapplied.remove(finding.docId());
     tally.add(notShown == null ? finding : UnappliedChanges.withHeads(notShown, finding.there()));
     Cause cause = lack.cause();
@@ -299,6 +318,22 @@ final class CollectionCheck {
     if (hasNewLoss) {
       context.auditKeepers().run();
     }
+    if (mode == Mode.HEAL || mode == Mode.REPAIR || (mode == Mode.COUNT && !hasUnreturned())) {
+      recordUnreturned();
+    }
     return tally.report(collection.name(), documents);
+  }
+
+  /** No replicator sends these documents, so only a check can put them into the account. */
+  private void recordUnreturned() {
+    Database database = context.gate().database();
+    if (expected.isFlow()
+        && (hasUnreturned() || database.read(it -> PeerChecks.hasUnreturned(it, collection)))) {
+      ConflictRetry.OWN.commit(
+          database,
+          transaction ->
+              new AccountStore(transaction)
+                  .replace(Reason.RETURN_REJECTED, collection.name(), unreturnedCount, unreturned));
+    }
   }
 }

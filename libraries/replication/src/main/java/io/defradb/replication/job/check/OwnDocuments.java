@@ -70,7 +70,7 @@ final class OwnDocuments {
     this.context = context;
     this.view = view;
     this.transaction = view.transaction();
-    this.collection = CheckReader.require(view, collectionId);
+    this.collection = CheckReader.require(context.gate().views(), view, collectionId);
     this.expected = expected;
     this.listing = view.listing(collection, true);
     this.sent = scope(expected.sent());
@@ -135,21 +135,9 @@ final class OwnDocuments {
             || !leftHeads(copy).isEmpty();
   }
 
-  /**
-   * Returns the received heads of a document outside the flows, of which a restored hub may have no
-   * copy. A hub confirms unsigned commits only to a device that writes the collection.
-   */
+  /** Returns the received heads of a document outside the flows, which a restored hub may lack. */
   private List<Cid> leftHeads(Copy copy) {
-    if (!expected.isFlow() || !isAuthority) {
-      return List.of();
-    }
-    return copy.receivedHeads().stream()
-        .filter(head -> !expected.sent().isEmpty() || isSigned(head))
-        .toList();
-  }
-
-  private boolean isSigned(Cid commit) {
-    return transaction.commits().entry(commit).filter(it -> it.signer() != null).isPresent();
+    return expected.isFlow() && isAuthority ? copy.receivedHeads() : List.of();
   }
 
   /** Returns whether a policy lets the peer see a document. */

@@ -1,5 +1,8 @@
 package io.defradb.replication.job.check;
 
+import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -38,6 +41,25 @@ public final class PeerChecks {
                 Expectation.ofFlow(context.rules(), view.peer(), collection)
                     .pushes(view.transaction(), view.peer(), collection));
     return new ExchangeServer(context.client().protocol(), reader, this::serve);
+  }
+
+  /**
+   * Returns whether a device may have received documents that its hub lacks, although it has no
+   * flow of their collection any more. The device is this node, or this node is its hub.
+   */
+  public boolean mayReturn(Transaction transaction, PeerId device, CollectionVersion collection) {
+    return device.equals(context.host().id())
+        ? hasUnreturned(transaction, collection)
+        : context.rules().admission().onlyReturns(device, collection);
+  }
+
+  /**
+   * Returns whether the last check has found received documents that the hub does not take back.
+   */
+  static boolean hasUnreturned(Transaction transaction, CollectionVersion collection) {
+    return !new AccountStore(transaction)
+        .named(Reason.RETURN_REJECTED, collection.name())
+        .isEmpty();
   }
 
   /**

@@ -8,6 +8,7 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.CheckOptions;
 import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.schedule.Backoff;
@@ -25,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
@@ -159,6 +161,12 @@ public final class SelfChecks implements ConnectionListener {
       Transaction transaction, PeerId peer, CollectionVersion collection, PushProgress progress) {
     Expectation flow = Expectation.ofFlow(context.rules(), peer, collection);
     String filter = progress.filters().get(collection.collectionId());
+    if (flow.isFlow() && flow.sent().isEmpty() && flow.received().isEmpty()) {
+      return hasDocuments(transaction, collection)
+              || PeerChecks.hasUnreturned(transaction, collection)
+          ? flow
+          : null;
+    }
     if (flow.isFlow()) {
       return filter == null && !flow.sent().isEmpty()
           ? new Expectation(flow.basis(), "", flow.received()) // the peer does not accept pushes
@@ -172,7 +180,25 @@ public final class SelfChecks implements ConnectionListener {
         : null;
   }
 
-  /** Runs the checks one after the other, also after a failure, and plans the next run. */
+  private static boolean hasDocuments(Transaction transaction, CollectionVersion collection) {
+    var isFound = new AtomicBoolean();
+    transaction
+        .commits()
+        .scanHeads(
+            collection,
+            ChainHeads.COLLECTION,
+            null,
+            (docId, heads) -> {
+              isFound.set(true);
+              return false;
+            });
+    return isFound.get();
+  }
+
+  /**
+   * Runs the checks one after the other, also after a failure, and plans the next run. Documents
+   * that the hub has not taken back are checked again soon, because their author may return them.
+   */
   private CompletionStage<Outcome> runAll(PeerId peer, List<CollectionCheck> checks) {
     long start = now();
     CompletionStage<Boolean> last = CompletableFuture.completedFuture(true);
@@ -181,7 +207,8 @@ public final class SelfChecks implements ConnectionListener {
           last.thenCompose(
               isComplete ->
                   ExchangeProtocol.unlessUnknown(
-                          check.run().thenApply(report -> isComplete), isComplete)
+                          check.run().thenApply(report -> isComplete && !check.hasUnreturned()),
+                          isComplete)
                       .exceptionally(
                           failure -> {
                             scheduler.report("Checking a peer", peer, Outcome.failed(failure));
@@ -191,7 +218,9 @@ public final class SelfChecks implements ConnectionListener {
     return last.thenApply(
         isComplete -> {
           long named = checks.stream().mapToLong(CollectionCheck::countNamed).sum();
-          Duration burden = burden(Duration.ofNanos(now() - start), named);
+          // A return that fails spends its time waiting for blocks, which burdens no node.
+          boolean hasWaited = checks.stream().anyMatch(CollectionCheck::hasUnreturned);
+          Duration burden = burden(Duration.ofNanos(hasWaited ? 0 : now() - start), named);
           return isComplete || !burden.isZero() ? plan(peer, burden) : Outcome.RETRY;
         });
   }
