@@ -17,6 +17,7 @@ import java.util.Set;
  * @param omittedWarnings the number of further warnings
  * @param behind for how long a device has lacked changes that flow down to it
  * @param hubsBehind the peer IDs of the other hubs for which a change of this hub is overdue
+ * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
  */
 public record MemberAccount(
     List<AccountEntry> entries,
@@ -24,7 +25,8 @@ public record MemberAccount(
     long omittedEntries,
     long omittedWarnings,
     Duration behind,
-    List<String> hubsBehind) {
+    List<String> hubsBehind,
+    long acknowledgedWithheld) {
   /** A change that has waited for longer is overdue. */
   public static final Duration OVERDUE = Duration.ofMinutes(1);
 
@@ -45,6 +47,15 @@ public record MemberAccount(
     return !entries.isEmpty() || omittedEntries > 0;
   }
 
+  /** Counts the documents with withheld changes, including the acknowledged documents. */
+  public long countWithheld() {
+    return acknowledgedWithheld
+        + entries.stream()
+            .filter(entry -> entry.state() == AccountEntry.State.WITHHELD)
+            .mapToLong(AccountEntry::count)
+            .sum();
+  }
+
   /** Returns the IDs by which an operator acknowledges the entries and warnings. */
   public Set<String> ids() {
     return Acknowledgements.ids(entries, warnings);
@@ -58,6 +69,7 @@ public record MemberAccount(
         omittedEntries,
         omittedWarnings,
         behind,
-        hubsBehind);
+        hubsBehind,
+        acknowledgedWithheld);
   }
 }

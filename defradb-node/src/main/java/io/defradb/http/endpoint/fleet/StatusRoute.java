@@ -149,7 +149,11 @@ final class StatusRoute {
     } else {
       AccountJson.write(
           json.beginObject(),
-          new Account(report.backlog(), report.backlogAge(), account.entries()),
+          new Account(
+              report.backlog(),
+              report.backlogAge(),
+              account.entries(),
+              account.acknowledgedWithheld()),
           account.warnings());
       json.name("omittedEntries").number(account.omittedEntries());
       json.name("omittedWarnings").number(account.omittedWarnings());

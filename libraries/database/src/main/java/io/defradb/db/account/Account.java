@@ -12,10 +12,12 @@ import java.util.List;
  * @param pendingAge how long the oldest of these changes has waited; zero if none is pending
  * @param entries the withheld and lost changes that no operator has acknowledged, sorted by
  *     collection and reason
+ * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
  */
-public record Account(long pending, Duration pendingAge, List<AccountEntry> entries) {
+public record Account(
+    long pending, Duration pendingAge, List<AccountEntry> entries, long acknowledgedWithheld) {
   /** The account of a node that has delivered everything. */
-  public static final Account EMPTY = new Account(0, Duration.ZERO, List.of());
+  public static final Account EMPTY = new Account(0, Duration.ZERO, List.of(), 0);
 
   public Account {
     entries =

@@ -42,7 +42,8 @@ final class AccountCodec {
             "W",
             unlessZero(account.omittedWarnings() + Math.max(0, warnings.size() - WARNINGS_MAX)))
         .put("b", unlessZero(account.behind().toSeconds()))
-        .put("h", unlessEmpty(account.hubsBehind()));
+        .put("h", unlessEmpty(account.hubsBehind()))
+        .put("a", unlessZero(account.acknowledgedWithheld()));
   }
 
   private static Fields encode(AccountEntry entry) {
@@ -74,7 +75,8 @@ final class AccountCodec {
         count(fields, "E") + Math.max(0, entries.size() - ENTRIES_MAX),
         count(fields, "W") + Math.max(0, warnings.size() - WARNINGS_MAX),
         Duration.ofSeconds(Math.min(count(fields, "b"), Integer.MAX_VALUE)),
-        labels(fields, "h", HUBS_MAX));
+        labels(fields, "h", HUBS_MAX),
+        count(fields, "a"));
   }
 
   private static AccountEntry decodeEntry(Fields fields) {

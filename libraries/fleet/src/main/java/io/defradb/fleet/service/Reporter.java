@@ -151,7 +151,8 @@ final class Reporter {
         0,
         0,
         flows.behind().truncatedTo(ChronoUnit.SECONDS),
-        hubsBehind.stream().map(PeerId::toString).toList());
+        hubsBehind.stream().map(PeerId::toString).toList(),
+        status.account().acknowledgedWithheld());
   }
 
   /** Returns one sentence for each kind of problem, so that no kind crowds out another. */

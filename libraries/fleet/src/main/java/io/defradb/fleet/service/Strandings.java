@@ -1,6 +1,6 @@
 package io.defradb.fleet.service;
 
-import io.defradb.db.account.AccountEntry;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.Stranding;
 import io.defradb.fleet.description.Access;
@@ -65,11 +65,10 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   /** Returns the writes that a member withholds, and could still deliver while it is a member. */
   private Optional<Stranding> withheld(Member revoked) {
     long count =
-        report(revoked.peer()).map(MemberReport::account).stream()
-            .flatMap(account -> account.entries().stream())
-            .filter(entry -> entry.state() == AccountEntry.State.WITHHELD)
-            .mapToLong(AccountEntry::count)
-            .sum();
+        report(revoked.peer())
+            .map(MemberReport::account)
+            .map(MemberAccount::countWithheld)
+            .orElse(0L);
     return count == 0
         ? Optional.empty()
         : Optional.of(
@@ -80,7 +79,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
                 revoked.name()
                     + " withholds undelivered changes (documents: "
                     + count
-                    + "), which its status names."));
+                    + "), which its status names unless they were acknowledged."));
   }
 
   /** Returns what it strands if a device gets another role or other labels. */

@@ -124,6 +124,17 @@ class StrandingTest {
   }
 
   @Test
+  void givenAcknowledgedWithheldWrites_whenTheDeviceIsRevoked_thenTheyStillNeedAConfirmation() {
+    write(fleet.join("pump", "", NORTH), "typo", 1);
+    fleet.awaitState(hub, "pump", State.FAILING);
+    hub.fleet().acknowledge("pump", find(hub, "pump").orElseThrow().report().account().ids());
+    fleet.run(Duration.ofSeconds(30));
+    assertThat(find(hub, "pump").orElseThrow().state()).isEqualTo(State.OK);
+
+    assertStrands(() -> hub.fleet().revoke("pump", true), "pump withholds undelivered changes");
+  }
+
+  @Test
   void givenSilentMembers_whenRevoked_thenAScriptIsWarnedAndAStrictCallerIsRejected() {
     for (SimulatedMember node : List.of(fleet.join("pump", "", NORTH), fleet.joinHub("hub-b"))) {
       fleet.awaitState(hub, node.name(), State.OK);

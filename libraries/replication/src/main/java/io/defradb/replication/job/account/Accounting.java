@@ -93,7 +93,11 @@ public final class Accounting implements DeliveryProgress {
     return database.read(
         transaction -> {
           Outbound outbound = outbound(transaction);
-          return account(outbound.pending(), entries(transaction, derive(outbound, outbound)));
+          List<DerivedEntry> derived = derive(outbound, outbound);
+          return account(
+              outbound.pending(),
+              entries(transaction, derived),
+              countAcknowledged(transaction, derived));
         });
   }
 
@@ -108,8 +112,9 @@ public final class Accounting implements DeliveryProgress {
         boolean isPlanned =
             all.destinations.kind() != Destinations.Kind.REPLICATOR
                 && all.destinations.peers().contains(Optional.of(peer));
+        List<DerivedEntry> derived = derive(all, one);
         List<AccountEntry> entries =
-            entries(transaction, derive(all, one)).stream()
+            entries(transaction, derived).stream()
                 .filter(entry -> isPlanned || concerns(entry, backlog, transaction))
                 .toList();
         int index = all.destinations.peers().indexOf(Optional.of(peer));
@@ -117,7 +122,8 @@ public final class Accounting implements DeliveryProgress {
         accounts.put(
             peer.toString(),
             new PeerAccount(
-                account(counted.size(), entries), isPlanned ? List.of() : backlog.leftOut()));
+                account(counted.size(), entries, countAcknowledged(transaction, derived)),
+                isPlanned ? List.of() : backlog.leftOut()));
       }
     }
     return accounts;
@@ -133,10 +139,11 @@ public final class Accounting implements DeliveryProgress {
             .orElse(true);
   }
 
-  private Account account(Backlog.Size pending, List<AccountEntry> entries) {
+  private Account account(Backlog.Size pending, List<AccountEntry> entries, long acknowledged) {
     Instant oldest = pending.oldest();
     Duration age = oldest == null ? Duration.ZERO : Duration.between(oldest, clock.instant());
-    return new Account(pending.documents(), age.isNegative() ? Duration.ZERO : age, entries);
+    return new Account(
+        pending.documents(), age.isNegative() ? Duration.ZERO : age, entries, acknowledged);
   }
 
   /** Computes the node's entries, with what the peers of {@code receivers} do not accept. */
@@ -161,6 +168,17 @@ public final class Accounting implements DeliveryProgress {
     List<AccountEntry> entries = new ArrayList<>(store.entries());
     derived.forEach(entry -> store.show(entry).ifPresent(entries::add));
     return entries;
+  }
+
+  /** Counts the documents with own changes that are withheld, and whose entries are hidden. */
+  private static long countAcknowledged(Transaction transaction, List<DerivedEntry> derived) {
+    var store = new AccountStore(transaction);
+    return derived.stream()
+        .filter(entry -> entry.reason().state() == AccountEntry.State.WITHHELD)
+        .filter(
+            entry -> entry.reason() != Reason.RECEIVED_NOT_APPLIED && store.show(entry).isEmpty())
+        .mapToLong(DerivedEntry::count)
+        .sum();
   }
 
   /**
