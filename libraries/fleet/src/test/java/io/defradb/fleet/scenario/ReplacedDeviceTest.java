@@ -210,4 +210,28 @@ class ReplacedDeviceTest {
     assertThat(pumps(hub)).singleElement().asString().startsWith("running");
     fleet.awaitState(hub, "pump", State.FAILING);
   }
+
+  @Test
+  void givenCommitsOfThePredecessorThatReachTheHubLater_thenTheNewWriteWinsAfterAll() {
+    SimulatedMember second = fleet.joinHub("hub-b");
+    SimulatedMember old = fleet.join("pump", "", Map.of());
+    DocId docId = create(old, "p", "starting");
+    awaitPumps(second, "starting 1");
+    fleet.run(Duration.ofMinutes(1));
+    second.kill();
+    IntStream.range(1, 20).forEach(i -> update(old, docId, "running"));
+    awaitPumps(hub, "running 20");
+    hub.kill();
+    second.start();
+    SimulatedMember device = fleet.replace(second, old);
+    awaitPumps(device, "starting 1");
+    update(device, docId, "alarm");
+    awaitPumps(second, "alarm 2");
+
+    fleet.network.part(device.name(), hub.name());
+    hub.start();
+
+    awaitPumps(hub, "alarm 21");
+    awaitPumps(device, "alarm 21");
+  }
 }

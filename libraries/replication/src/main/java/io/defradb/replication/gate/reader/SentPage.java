@@ -56,7 +56,8 @@ public record SentPage(
    *
    * @param positions none for the end of the log, or the beginning of the page and optionally its
    *     end. A third one is the newest that the peer has in any log. It has lost nothing older, so
-   *     only later commits are listed for their signature
+   *     only later commits are listed for their signature. With a fourth one, only inherited
+   *     commits are listed
    */
   public static SentPage read(PeerView view, List<Bytes> positions) {
     LogReader log = view.transaction().log();
@@ -65,7 +66,7 @@ public record SentPage(
     long newest = limit == 0 ? log.newestSeq() : limit;
     long end = Math.min(newest, last + ENTRIES_MAX);
     Instant signedFrom =
-        positions.size() < 3 ? Instant.MAX : LogPosition.time(positions.get(2)).minus(CLOCK_SKEW);
+        positions.size() != 3 ? Instant.MAX : LogPosition.time(positions.get(2)).minus(CLOCK_SKEW);
     var inheritance = new Inheritance(view);
     Map<Cid, LogEntry> sent = new LinkedHashMap<>();
     try (LogReader.Entries entries = log.after(last)) {
@@ -74,7 +75,7 @@ public record SentPage(
           entry = entries.next()) {
         last = entry.seq();
         if (entry.cid() != null
-            && (view.hasDelivered(entry)
+            && ((positions.size() < 4 && view.hasDelivered(entry))
                 || inheritance.lists(entry)
                 || (entry.origin() instanceof Origin.Remote
                     && entry.time().isAfter(signedFrom)

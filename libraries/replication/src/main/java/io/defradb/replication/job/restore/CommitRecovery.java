@@ -25,7 +25,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -168,6 +167,11 @@ public final class CommitRecovery implements ConnectionListener {
         .orElse(Bytes.EMPTY);
   }
 
+  /** Requests the pages of one pass. */
+  private interface Listing {
+    CompletionStage<SentPage> pageAfter(Bytes position);
+  }
+
   /** The recovery from one peer. */
   private final class Target {
     private final PeerId peer;
@@ -246,7 +250,8 @@ public final class CommitRecovery implements ConnectionListener {
     private CompletionStage<Void> advanceIfDue() {
       long seq = database.read(transaction -> new PushProgress(transaction, peer).cursor());
       long now = host.loop().nanoTime();
-      Duration interval = seq == advancedSeq ? IDLE_PAUSE : POSITION_PAUSE;
+      Duration interval =
+          seq == advancedSeq && predecessors.isEmpty() ? IDLE_PAUSE : POSITION_PAUSE;
       if (!isScopeDue
           && seq - advancedSeq < POSITION_ENTRIES
           && now - advancedNanos < interval.toNanos()) {
@@ -255,22 +260,44 @@ public final class CommitRecovery implements ConnectionListener {
       isScopeDue = false;
       return sentCommits
           .end(peer)
-          .thenAcceptAsync(this::advance, workers)
-          .thenRun(
-              () -> {
-                advancedSeq = seq;
-                advancedNanos = now;
+          .thenComposeAsync(this::advance, workers)
+          .whenComplete(
+              (done, failure) -> {
+                if (failure == null) {
+                  advancedSeq = seq;
+                  advancedNanos = now;
+                } else {
+                  isScopeDue = !predecessors.isEmpty();
+                }
               });
     }
 
-    /** Stores the position of the peer's end, unless the peer lists other commits by now. */
-    private void advance(SentPage end) {
-      if (hasSameScope(end)) {
+    /**
+     * Stores the position of the peer's end, unless the peer lists other commits by now. It may
+     * have received further commits of the predecessors from another hub, which are fetched first.
+     */
+    private CompletionStage<Void> advance(SentPage end) {
+      if (!hasSameScope(end)) {
+        beginAgain();
+      } else if (predecessors.isEmpty()) {
         store(end.position());
-      } else {
-        firstEnd = null;
-        isRecovered = false;
+      } else if (!end.position().equals(stored())) {
+        isAwaited = true;
+        return readPages(from -> sentCommits.inherited(peer, from, end.position()), stored(), true)
+            .whenComplete((isComplete, failure) -> isAwaited = false)
+            .thenAccept(
+                isComplete -> {
+                  if (!isComplete) {
+                    beginAgain();
+                  }
+                });
       }
+      return CompletableFuture.completedFuture(null);
+    }
+
+    private void beginAgain() {
+      firstEnd = null;
+      isRecovered = false;
     }
 
     private boolean hasSameScope(SentPage page) {
@@ -331,29 +358,31 @@ public final class CommitRecovery implements ConnectionListener {
       if (newest == null) {
         newest = newestPosition();
       }
-      return readPages(stored(), end, true);
+      Bytes signedFrom = newest;
+      return readPages(from -> sentCommits.between(peer, from, end, signedFrom), stored(), true);
     }
 
     /**
      * Fetches what is lost of all pages after a position. The stored position stays before the
      * first commit that did not return. Returns whether all have returned.
      */
-    private CompletionStage<Boolean> readPages(Bytes position, Bytes end, boolean wasComplete) {
-      return sentCommits
-          .between(peer, position, end, Objects.requireNonNull(newest))
+    private CompletionStage<Boolean> readPages(
+        Listing listing, Bytes position, boolean wasComplete) {
+      return listing
+          .pageAfter(position)
           .thenComposeAsync(
               page ->
                   commitReturn
                       .replacing(predecessors)
                       .fetch(peer, page.commits())
                       .thenComposeAsync(
-                          hasAll -> continueAfter(page, position, end, wasComplete && hasAll),
+                          hasAll -> continueAfter(page, position, listing, wasComplete && hasAll),
                           workers),
               workers);
     }
 
     private CompletionStage<Boolean> continueAfter(
-        SentPage page, Bytes position, Bytes end, boolean isComplete) {
+        SentPage page, Bytes position, Listing listing, boolean isComplete) {
       deletions.examine(peer, page.commits());
       if (!hasSameScope(page)) {
         firstEnd = null;
@@ -366,7 +395,7 @@ public final class CommitRecovery implements ConnectionListener {
       return page.isMore()
               && !page.position().equals(position)
               && replicators.peers().contains(peer)
-          ? readPages(page.position(), end, isComplete)
+          ? readPages(listing, page.position(), isComplete)
           : CompletableFuture.completedFuture(isComplete && !page.isMore());
     }
 

@@ -22,7 +22,8 @@ import java.util.stream.IntStream;
  * <p>A request is a CBOR array. With a position in the log, the response is the next {@link
  * SentPage}; an empty position is the beginning. Without one, it has only the position of the end.
  * A second position ends the pages there, if the log has it. A third one also selects the commits
- * that the caller has signed, see {@link SentPage#read}.
+ * that the caller has signed, and a fourth one selects only those that it inherits, see {@link
+ * SentPage#read}.
  */
 public record SentCommits(RpcClient client)
     implements ProtocolServer.OfRequests<PeerAccess, List<Bytes>> {
@@ -37,6 +38,12 @@ public record SentCommits(RpcClient client)
    */
   public CompletionStage<SentPage> between(PeerId peer, Bytes position, Bytes end, Bytes newest) {
     return call(peer, new CborWriter(64).arrayHeader(3).bytes(position).bytes(end).bytes(newest));
+  }
+
+  /** Requests a page like {@link #between}, with only the commits of this node's predecessors. */
+  public CompletionStage<SentPage> inherited(PeerId peer, Bytes position, Bytes end) {
+    var request = new CborWriter(64).arrayHeader(4).bytes(position).bytes(end);
+    return call(peer, request.bytes(Bytes.EMPTY).bytes(Bytes.EMPTY));
   }
 
   /** Requests the empty page at the end of the peer's log. Fails with the errors of a call. */
@@ -67,6 +74,6 @@ public record SentCommits(RpcClient client)
 
   private static List<Bytes> positions(Bytes request) {
     var in = new CborReader(request.unsafeArray(), 0, request.length());
-    return IntStream.range(0, Math.min(in.arrayHeader(), 3)).mapToObj(i -> in.bytes()).toList();
+    return IntStream.range(0, Math.min(in.arrayHeader(), 4)).mapToObj(i -> in.bytes()).toList();
   }
 }
