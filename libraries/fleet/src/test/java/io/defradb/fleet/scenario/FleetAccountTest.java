@@ -234,6 +234,31 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenAWriteBelowALaterOneOfTheHub_whenItHasLeftTheFlowAndTheHubLosesIt_thenItIsWithheld() {
+    String narrowed =
+        YAML.replace("both, filter: \"site = ${label.site}\"", "both, filter: text = x");
+    DocId task = create(hub, "Task", "{'site':'north','text':'new'}");
+    settle();
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    update(north, "Task", task, "{'text':'begun'}");
+    settle();
+    update(hub, "Task", task, "{'text':'checked'}");
+    settle();
+    SimulatedFleet.apply(hub, narrowed);
+    awaitEntries();
+
+    offline(
+        () -> {
+          hub.kill();
+          hub.disk().restore(copy);
+          hub.start();
+          SimulatedFleet.apply(hub, narrowed);
+        });
+
+    awaitEntries("return_rejected Task 1");
+  }
+
+  @Test
   void givenADeviceWithoutTheLabelOfItsFlow_whenItWrites_thenTheWriteIsWithheld() {
     SimulatedFleet.apply(hub, YAML.replaceFirst("label.site", "label.plant"));
     settle();

@@ -35,7 +35,28 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
   private boolean isDelivered(Write write) {
     return world.setup.isEvictedByHubs(write.type())
         ? world.hubs().allMatch(hub -> hub.journal().has(write.cid()))
-        : world.hubs().allMatch(hub -> hub.holds(write));
+        : world.hubs().allMatch(hub -> hub.holds(write) || hasLostToSummary(hub, write));
+  }
+
+  /**
+   * Returns whether a hub has applied a write, and then a summary with concurrent writes of all its
+   * registers. The hub cannot tell whether the summary includes a commit that changes nothing.
+   */
+  private boolean hasLostToSummary(Member hub, Write write) {
+    Copy copy = hub.copy(write.docId()).orElse(null);
+    if (copy == null
+        || write.kind() != Write.Kind.UPDATE
+        || write.values().containsKey(Type.COUNT)
+        || write.values().containsKey(Type.LOAD)
+        || !hub.journal().has(write.cid())
+        || !hub.isSummarized(write.type(), write.docId())) {
+      return false;
+    }
+    Set<String> overwritten = new HashSet<>();
+    world.ledger.below(copy.docId(), copy.heads()).stream()
+        .filter(other -> !world.ledger.follows(write, other))
+        .forEach(other -> overwritten.addAll(other.values().keySet()));
+    return overwritten.containsAll(write.values().keySet());
   }
 
   private static boolean isRemembered(Write write) {

@@ -4,6 +4,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogImage;
 import io.defradb.db.marker.Eviction;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -265,6 +266,15 @@ public final class Member {
       String collectionId = transaction.catalog().requireByName(type.name).collectionId();
       Eviction marker = transaction.markers().of(collectionId, docId).eviction();
       return marker == null ? Set.of() : world.ledger.history(marker.heads());
+    }
+  }
+
+  /** Returns whether the running node has merged a summary in place of a document's commits. */
+  public boolean isSummarized(Type type, DocId docId) {
+    try (Transaction transaction = node.replica().database().begin(true)) {
+      String collectionId = transaction.catalog().requireByName(type.name).collectionId();
+      HistoryCut cut = transaction.markers().of(collectionId, docId).cut();
+      return cut != null && cut.isSummarized();
     }
   }
 
