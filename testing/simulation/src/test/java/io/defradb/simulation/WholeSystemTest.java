@@ -101,6 +101,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenHubsThatForget_whenAnOldCommitIsRepeatedDuringAReturn_thenNoOlderStateStays() {
+    Simulation.Result result =
+        Simulation.run(
+            7160,
+            Catalog.parse(
+                "source,forgetting_hubs,writes,keys,counters,filters,stray_writes,deletes,several_hubs,new_fields,kills,partitions,full_disks,repeated_commits,power_cuts"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenADeviceThatSwitchesHubs_whenItsOlderReportWinsAmongTheHubs_thenTheyAskForANewReport() {
     Simulation.Result result =
         Simulation.run(

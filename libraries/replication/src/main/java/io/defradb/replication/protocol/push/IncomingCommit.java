@@ -4,6 +4,7 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitReader;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
+import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.ForgottenCommits;
 import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.merge.MergeQueue;
@@ -154,6 +155,10 @@ final class IncomingCommit {
         succeed(new CommitProblems(transaction, version).of(commit.docId(), commit.cid()));
         return;
       }
+      if (!bundled.isEmpty() && forgotten != null && isBelowReturningHeads(forgotten)) {
+        succeed(List.of());
+        return;
+      }
       heads = heads(transaction.commits(), version, commit.docId());
       isNewUnderPolicy = version.policy() != null && heads.isEmpty();
     }
@@ -177,6 +182,19 @@ final class IncomingCommit {
           services.history.prepare(version, docId, commit.cid(), from),
           done -> check());
     }
+  }
+
+  /**
+   * Returns whether the commit is an old one of a document that is being returned. A peer's
+   * repeated push must not apply it, because the document keeps that older state if the return
+   * fails.
+   */
+  private boolean isBelowReturningHeads(ForgottenCommits forgotten) {
+    Eviction marker = forgotten.eviction();
+    return marker != null
+        && forgotten.isReturning()
+        && marker.contains(commit.cid())
+        && !marker.heads().contains(commit.cid());
   }
 
   private void fetch(List<Cid> heads, PossiblyPrunedBlocks pruned) {
