@@ -7,7 +7,6 @@ import static io.defradb.node.release.Staff.ANN;
 import static io.defradb.node.release.Staff.BOB;
 import static io.defradb.node.testing.Person.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -152,9 +151,8 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
   }
 
   @Test
-  void givenAnOfflineWriteToADocumentThatTheHubHasErased_thenTheDeviceReportsItAsLost()
+  void givenAnOfflineWriteToADocumentThatTheHubHasErased_thenItIsGoneAndACurrentDeviceReportsIt()
       throws Exception {
-    assumeTrue(isDevice() && joining == CURRENT);
     String erased = member.create(NOBODY, "Customer", "name:'changed offline'");
     eventually(
         () ->
@@ -167,6 +165,18 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
 
     hub.start();
 
+    for (NodeProcess node : List.of(member, hub)) {
+      eventually(
+          () ->
+              assertThat(Replicas.rows(node, NOBODY, "Customer", "name"))
+                  .doesNotContain("changed offline", "too late"));
+    }
+    if (isDevice() && joining == CURRENT) {
+      acknowledgeLoss(erased);
+    }
+  }
+
+  private static void acknowledgeLoss(String erased) throws Exception {
     eventually(() -> assertThat(member.get("/p2p/account").toString()).contains(erased));
     JsonNode entry = member.get("/p2p/account").get("entries").get(0);
     assertThat(entry.get("reason").asText()).isEqualTo("erased");
