@@ -71,6 +71,7 @@ public final class LinkServices {
     pushing.audit.request();
     context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
     context.maintain("Looking for lost commits", pushing.recovery::poll);
+    context.maintain("Looking for truncated histories", pushing.truncated::poll);
     context.maintain("Storing the progress of deliveries", accounting::checkpoint);
   }
 

@@ -15,6 +15,7 @@ import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.job.restore.CommitRecovery;
 import io.defradb.replication.job.restore.CommitReturn;
 import io.defradb.replication.job.restore.SignedHeads;
+import io.defradb.replication.job.restore.TruncatedHistories;
 import io.defradb.replication.job.retention.FetchFilter;
 import io.defradb.replication.job.retention.KeeperAudit;
 import io.defradb.replication.job.retention.NetworkRetention;
@@ -39,6 +40,7 @@ final class PushingServices implements AutoCloseable {
   final PushTarget target;
   final Replicators replicators;
   final CommitRecovery recovery;
+  final TruncatedHistories truncated;
   final ClonedPeers clones;
   private final PeerIdentities identities;
   final ChangeReader changes;
@@ -80,6 +82,10 @@ final class PushingServices implements AutoCloseable {
             context.settings().retryIntervals(),
             transport.filters);
     var own = new FetchFilter(receiving.returns, context.clock(), true);
+    var commitReturn =
+        new CommitReturn(
+            database, transport.views, own, receiving.rights, replicators, did, List.of(), workers);
+    truncated = new TruncatedHistories(host, commitReturn, context.scheduler());
     recovery =
         new CommitRecovery(
             database,
@@ -95,15 +101,7 @@ final class PushingServices implements AutoCloseable {
                 did,
                 new SignatureCheck(),
                 workers),
-            new CommitReturn(
-                database,
-                transport.views,
-                own,
-                receiving.rights,
-                replicators,
-                did,
-                List.of(),
-                workers),
+            commitReturn,
             context.scheduler());
     host.listen(recovery);
     changes =

@@ -170,9 +170,11 @@ public record CommitProblems(
   public Problem of(@Nullable DocId docId, DefraException violation) {
     Map<String, Object> context = violation.context();
     String fields =
-        context.containsKey("DocID")
-            ? context.keySet().stream().skip(1).collect(Collectors.joining(","))
-            : String.valueOf(context.get("Fields"));
+        context.containsKey("Collection") && context.containsKey("Key")
+            ? String.valueOf(context.get("Key"))
+            : context.containsKey("DocID")
+                ? context.keySet().stream().skip(1).collect(Collectors.joining(","))
+                : String.valueOf(context.get("Fields"));
     return new Problem(
         Cause.UNIQUE_INDEX,
         collection.name(),

@@ -6,6 +6,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
@@ -16,6 +17,8 @@ import io.defradb.schema.IndexDescription;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The state of the store that ends the warning about a document. A cure that cannot be verified has
@@ -85,14 +88,35 @@ public record Cure(Kind kind, String subject) {
             .isPresent();
   }
 
-  /** A key or a relation can be violated as well, and has no index that could be examined. */
+  /** A relation can be violated as well, and has no index that could be examined. */
   private boolean isUnique(DocumentReader documents, CollectionVersion collection, DocId docId) {
     StoredDocument document = documents.get(collection, docId, false).orElse(null);
     List<IndexDescription> indexes =
         collection.indexes().stream().filter(IndexDescription::isUnique).toList();
     return document == null
-        || (indexes.stream().anyMatch(index -> String.join(",", names(index)).equals(subject))
+        || ((String.join(",", collection.identity().key()).equals(subject)
+                || indexes.stream()
+                    .anyMatch(index -> String.join(",", names(index)).equals(subject)))
+            && ownsKey(documents, collection, document)
             && indexes.stream().allMatch(index -> isAlone(documents, collection, index, document)));
+  }
+
+  /** A new generation shares its key until the deletion of the previous one has arrived. */
+  private static boolean ownsKey(
+      DocumentReader documents, CollectionVersion collection, StoredDocument document) {
+    if (!collection.identity().hasKey()) {
+      return true;
+    }
+    Map<String, Value> key =
+        DeclaredKey.of(collection, name -> document.value(collection.indexOf(name)));
+    if (key.values().stream().anyMatch(Value::isNull)) {
+      return true;
+    }
+    DocId base = DeclaredKey.docId(collection, key);
+    return Stream.concat(
+            documents.get(collection, base, false).stream(),
+            documents.aliases(collection, base).stream())
+        .allMatch(it -> it.docId().equals(document.docId()));
   }
 
   private static boolean isAlone(

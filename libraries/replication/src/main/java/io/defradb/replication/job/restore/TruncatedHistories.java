@@ -1,0 +1,192 @@
+package io.defradb.replication.job.restore;
+
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.document.DocId;
+import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.PeerStatus;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.replication.gate.reader.SentCommit;
+import io.defradb.replication.gate.reader.WrittenDocuments;
+import io.defradb.replication.protocol.keeper.KeeperClient;
+import io.defradb.replication.protocol.keeper.KeeperRequest;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
+
+/**
+ * Fetches the earlier commits of keys that a device has truncated and created again, so that its
+ * new writes are repeated and win. No flow returns them if the collection only flows up. The sign
+ * is a lost write that a hub has reported. Only a few of those are listed, so all stored documents
+ * of the collection are examined once one has lost for this reason. Thread-safe.
+ */
+public final class TruncatedHistories {
+  private static final Backoff BACKOFF =
+      Backoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(10));
+
+  private final Host host;
+  private final CommitReturn commitReturn;
+  private final Database database;
+  private final Executor workers;
+  private final Task task;
+
+  /** The listed lost writes that need no further request. */
+  private final Set<Problem> examined = ConcurrentHashMap.newKeySet();
+
+  public TruncatedHistories(Host host, CommitReturn commitReturn, Scheduler scheduler) {
+    this.host = host;
+    this.commitReturn = commitReturn;
+    this.database = commitReturn.database();
+    this.workers = scheduler.workers();
+    this.task = scheduler.task("Fetching truncated histories", BACKOFF, this::run);
+  }
+
+  /** Looks for new lost writes. Call it periodically. Reads the store. */
+  public void poll() {
+    if (!database.read(this::truncated).isEmpty()) {
+      task.request();
+    }
+  }
+
+  private List<CollectionVersion> truncated(Transaction transaction) {
+    return transaction.catalog().active().stream()
+        .filter(it -> it.identity().hasKey() && commitReturn.views().rules().flows().onlySends(it))
+        .filter(
+            it ->
+                new RetentionRecords(transaction, it).get(RetentionRecords.Figure.TRUNCATED_AT) > 0)
+        .toList();
+  }
+
+  private CompletionStage<Outcome> run() {
+    List<CollectionVersion> collections = database.read(this::truncated);
+    Set<Problem> listed = new HashSet<>();
+    CompletionStage<Boolean> all = CompletableFuture.completedFuture(true);
+    for (PeerStatus status : commitReturn.replicators().status()) {
+      PeerId peer = PeerId.parse(status.peerId());
+      listed.addAll(status.problems());
+      for (CollectionVersion collection : collections) {
+        List<Problem> lost =
+            status.problems().stream()
+                .filter(it -> it.cause() == Problem.Cause.LOST_WRITE && !examined.contains(it))
+                .filter(it -> it.collection().equals(collection.name()))
+                .toList();
+        if (!lost.isEmpty() && host.isConnected(peer)) {
+          all =
+              all.thenComposeAsync(
+                  before -> examine(peer, collection, lost).thenApply(now -> before && now),
+                  workers);
+        }
+      }
+    }
+    examined.retainAll(listed);
+    return all.thenApply(hasAll -> hasAll ? Outcome.DONE : Outcome.RETRY);
+  }
+
+  /** Returns whether no later attempt is needed. */
+  private CompletionStage<Boolean> examine(
+      PeerId peer, CollectionVersion collection, List<Problem> lost) {
+    List<DocId> docIds = lost.stream().map(it -> new DocId(it.docId())).distinct().toList();
+    return missing(peer, collection, docIds)
+        .thenComposeAsync(
+            commits ->
+                commits.isEmpty()
+                    ? CompletableFuture.completedFuture(true)
+                    : fetchAll(peer, collection, commits),
+            workers)
+        .thenApply(
+            hasAll -> {
+              if (hasAll) {
+                examined.addAll(lost);
+              }
+              return hasAll;
+            });
+  }
+
+  /**
+   * Fetches the commits of the listed documents after the others, because their problems make an
+   * interrupted attempt start again. A second pass finds the writes that have lost in the meantime,
+   * for which the list had no room.
+   */
+  private CompletionStage<Boolean> fetchAll(
+      PeerId peer, CollectionVersion collection, List<SentCommit> listed) {
+    Set<DocId> skipped = listed.stream().map(SentCommit::docId).collect(Collectors.toSet());
+    return fetchFrom(ChainHeads.COLLECTION, peer, collection, skipped)
+        .thenComposeAsync(done -> commitReturn.fetch(peer, listed), workers)
+        .thenComposeAsync(
+            hasAll ->
+                fetchFrom(ChainHeads.COLLECTION, peer, collection, skipped)
+                    .thenApply(done -> hasAll),
+            workers);
+  }
+
+  /** Fetches the missing commits of the stored documents from a DocID on. */
+  private CompletionStage<Void> fetchFrom(
+      DocId from, PeerId peer, CollectionVersion collection, Set<DocId> skipped) {
+    int max = WrittenDocuments.DOCUMENTS_MAX;
+    List<DocId> page = new ArrayList<>();
+    try (Transaction transaction = database.begin(true)) {
+      transaction
+          .commits()
+          .scanHeads(
+              collection,
+              from,
+              null,
+              (docId, heads) -> skipped.contains(docId) || (page.add(docId) && page.size() <= max));
+    }
+    if (page.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return missing(peer, collection, page.subList(0, Math.min(max, page.size())))
+        .thenComposeAsync(commits -> commitReturn.fetch(peer, commits), workers)
+        .thenComposeAsync(
+            hasAll ->
+                page.size() > max
+                    ? fetchFrom(page.get(max), peer, collection, skipped)
+                    : CompletableFuture.<Void>completedFuture(null),
+            workers);
+  }
+
+  /** Returns this node's last commits in some documents that only the peer has. */
+  private CompletionStage<List<SentCommit>> missing(
+      PeerId peer, CollectionVersion collection, List<DocId> docIds) {
+    String id = collection.collectionId();
+    return new KeeperClient(host)
+        .send(
+            new PeerAddresses(peer, List.of()),
+            new KeeperRequest.Listing(id, Sharing.UNFILTERED, ChainHeads.COLLECTION, docIds))
+        .thenApply(WrittenDocuments::decode)
+        .thenApplyAsync(
+            page -> {
+              List<SentCommit> commits = new ArrayList<>();
+              try (Transaction transaction = database.begin(true)) {
+                for (ChainHeads chain : page.documents()) {
+                  chain.heads().stream()
+                      .filter(cid -> transaction.commits().entry(cid).isEmpty())
+                      .forEach(
+                          cid ->
+                              commits.add(
+                                  new SentCommit(id, collection.name(), chain.docId(), cid)));
+                }
+              }
+              return commits;
+            },
+            workers);
+  }
+}
