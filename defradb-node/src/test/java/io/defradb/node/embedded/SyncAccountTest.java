@@ -85,13 +85,17 @@ class SyncAccountTest {
     assertThat(status.warnings()).extracting(SyncProblem::cause).contains("deleted_document");
   }
 
-  @Test
-  void givenAnEditOfAJobThatWasMovedOut_thenTheSyncFailsUntilItIsAcknowledged() throws Exception {
+  private void editAJobThatWasMovedOut() throws InterruptedException {
     remote.save(new Job("1", "north", null));
     sync(mine);
     remote.save(new Job("1", "south", null));
     sync(mine);
     local.update("1", job -> new Job("1", job.owner(), "valve replaced"));
+  }
+
+  @Test
+  void givenAnEditOfAJobThatWasMovedOut_thenTheSyncFailsUntilItIsAcknowledged() throws Exception {
+    editAJobThatWasMovedOut();
 
     try (Sync sync = start(mine)) {
       assertThatThrownBy(() -> sync.awaitSynced(PATIENCE)).hasMessageContaining("left_filter");
@@ -110,11 +114,7 @@ class SyncAccountTest {
   @Test
   void givenAWithheldEdit_whenAStartOfTheSyncFails_thenATruncationStillNeedsForce()
       throws Exception {
-    remote.save(new Job("1", "north", null));
-    sync(mine);
-    remote.save(new Job("1", "south", null));
-    sync(mine);
-    local.update("1", job -> new Job("1", job.owner(), "valve replaced"));
+    editAJobThatWasMovedOut();
     try (Sync sync = start(mine)) {
       assertThatThrownBy(() -> sync.awaitSynced(PATIENCE)).hasMessageContaining("left_filter");
     }
