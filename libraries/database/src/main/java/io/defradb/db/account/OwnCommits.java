@@ -40,6 +40,11 @@ public record OwnCommits(CommitReader commits) {
     return search(heads, 0, entry -> entry.op() == LogEntry.Op.CREATE);
   }
 
+  /** Returns whether a history is known to have a commit. */
+  public boolean contains(Cid head, LogEntry commit) {
+    return search(List.of(head), commit.seq() - 1, it -> it.seq() == commit.seq()).isPresent();
+  }
+
   /** Returns a head that this node has made, other than a deletion. */
   public Optional<Cid> ownHead(List<Cid> heads) {
     return heads.stream()

@@ -29,12 +29,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 
 /**
  * Pushes commits to the peers of replicators and to subscribers.
  *
  * @param runStarts completes when the pushes of this run may begin, see {@link
  *     CommitRecovery#awaitStart}
+ * @param repeatsLost see {@link CommitRecovery#mayRepeatLost}
  */
 record HostPushTarget(
     Host host,
@@ -48,7 +50,8 @@ record HostPushTarget(
     Views views,
     BatchSender batches,
     FlowPacer pacer,
-    Function<PeerId, CompletionStage<?>> runStarts)
+    Function<PeerId, CompletionStage<?>> runStarts,
+    LongPredicate repeatsLost)
     implements PushTarget {
   @Override
   public CompletionStage<?> connect(PeerId peer) {
@@ -120,6 +123,11 @@ record HostPushTarget(
     return subDags
         .awaitIdentified(peer)
         .thenCompose(known -> runStarts.apply(peer).thenAccept(started -> {}));
+  }
+
+  @Override
+  public boolean mayRepeatLost(long seq) {
+    return repeatsLost.test(seq);
   }
 
   @Override

@@ -69,7 +69,8 @@ final class PushingServices implements AutoCloseable {
             transport.views,
             new BatchSender(host, transport.pacer),
             transport.pacer,
-            peer -> awaitStart(host, peer));
+            peer -> awaitStart(host, peer),
+            this::mayRepeatLost);
 
     replicators =
         new Replicators(
@@ -139,6 +140,10 @@ final class PushingServices implements AutoCloseable {
     return host.peers().protocols(peer).contains(ExchangeProtocol.CHECK_ID)
         ? started
         : erasure.awaitOrders(peer).thenCombine(started, (read, known) -> true);
+  }
+
+  private boolean mayRepeatLost(long seq) {
+    return recovery.mayRepeatLost(seq);
   }
 
   /** Returns the progress of each replicator, with the problems of its peer's identity. */

@@ -64,4 +64,9 @@ public interface PlainTarget extends PushTarget {
   default CompletionStage<Principal> identity(PeerId peer) {
     return CompletableFuture.completedFuture(Principal.ANONYMOUS);
   }
+
+  @Override
+  default boolean mayRepeatLost(long seq) {
+    return false;
+  }
 }

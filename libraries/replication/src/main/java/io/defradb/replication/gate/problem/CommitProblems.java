@@ -8,10 +8,13 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnappliedField;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.objects.mapping.TypeText;
 import io.defradb.replication.Problem;
@@ -50,7 +53,7 @@ public record CommitProblems(
    *
    * @param docId {@code null} for a commit of the collection's own chain
    */
-  public List<Problem> of(@Nullable DocId docId, Cid cid) {
+  public List<Problem> of(@Nullable DocId docId, Cid cid, PeerId sender) {
     if (docId != null
         && transaction.markers().erasedAt(collection.collectionId(), docId).isPresent()) {
       return List.of(
@@ -85,7 +88,7 @@ public record CommitProblems(
     List<Cid> heads =
         transaction.commits().tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
     if (!heads.equals(List.of(cid))) {
-      addWarnings(docId, cid, heads, problems);
+      addWarnings(docId, cid, sender, heads, problems);
     }
     return problems;
   }
@@ -186,7 +189,8 @@ public record CommitProblems(
   }
 
   /** Adds the results of merging the commit with others that its author may not have seen. */
-  private void addWarnings(DocId docId, Cid cid, List<Cid> heads, List<Problem> problems) {
+  private void addWarnings(
+      DocId docId, Cid cid, PeerId sender, List<Cid> heads, List<Problem> problems) {
     Optional<Cid> deletion = heads.stream().filter(this::isDeletion).findFirst();
     if (deletion.isPresent()) {
       if (!isDeletion(cid)) {
@@ -195,7 +199,7 @@ public record CommitProblems(
                 Cause.DELETED_DOCUMENT,
                 docId,
                 "",
-                deletion.get(),
+                isDeliveredBefore(deletion.get(), cid, sender, heads) ? cid : deletion.get(),
                 "the receiving node has deleted this document, or one that was created with equal"
                     + " values, and does not show the change. Create a document with other"
                     + " values"));
@@ -234,6 +238,18 @@ public record CommitProblems(
                       + " document, and their counters are added. Give documents a field that tells"
                       + " them apart"));
     }
+  }
+
+  /**
+   * Returns whether a deletion follows a commit that the sender only repeats. An unsigned commit
+   * from another peer does not count, because that peer may have written equal values.
+   */
+  private boolean isDeliveredBefore(Cid deletion, Cid cid, PeerId sender, List<Cid> heads) {
+    LogEntry entry = transaction.commits().entry(cid).orElse(null);
+    return entry != null
+        && entry.origin() instanceof Origin.Remote remote
+        && (entry.signer() != null || remote.peerId().equals(sender.toString()))
+        && (heads.size() == 1 || new OwnCommits(transaction.commits()).contains(deletion, entry));
   }
 
   private boolean isDeletion(Cid cid) {

@@ -8,40 +8,46 @@ import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /**
  * Records the writes as lost that a peer has acknowledged although it has deleted or erased their
  * documents. This node may never receive the deletion, for example if the collection only flows up.
+ *
+ * @param mayRepeatLost see {@link PushTarget#mayRepeatLost}
  */
-record DiscardedPushes(Database database, PeerId peer) {
+record DiscardedPushes(Database database, PeerId peer, LongPredicate mayRepeatLost) {
   /** Call it before the acknowledgement of the pushes is stored. */
   void record(BatchDelivery.Result result) {
-    Map<DocId, Problem> discarded = new TreeMap<>();
+    List<Problem> discarded = new ArrayList<>();
     result
         .problems()
         .forEach(
             (name, problems) ->
                 problems.stream()
                     .filter(problem -> problem.cause() == Problem.Cause.DELETED_DOCUMENT)
-                    .forEach(problem -> discarded.put(new DocId(name), problem)));
+                    .forEach(problem -> discarded.add(problem.at(problem.collection(), name))));
     if (discarded.isEmpty()) {
       return;
     }
     long position = database.read(it -> new PushProgress(it, peer).acknowledgedSeq());
     ConflictRetry.OWN.commit(
         database,
-        transaction ->
-            discarded.forEach((docId, problem) -> record(transaction, docId, problem, position)));
+        transaction -> discarded.forEach(problem -> record(transaction, problem, position)));
   }
 
-  private static void record(Transaction transaction, DocId docId, Problem problem, long position) {
+  private void record(Transaction transaction, Problem problem, long position) {
+    var docId = new DocId(problem.docId());
     CommitReader commits = transaction.commits();
     CollectionVersion collection =
         commits.collectionOf(docId).flatMap(transaction.catalog()::activeById).orElse(null);
@@ -51,12 +57,17 @@ record DiscardedPushes(Database database, PeerId peer) {
         || transaction.undelivered(collection, List.of(docId)).isEmpty()) {
       return;
     }
-    boolean isNew =
+    Optional<LogEntry> newCreation =
         commits
             .compositeHeads(docId)
             .flatMap(new OwnCommits(commits)::creation)
-            .filter(creation -> OwnCommits.isOwn(creation) && creation.seq() > position)
-            .isPresent();
+            .filter(creation -> OwnCommits.isOwn(creation) && creation.seq() > position);
+    // The peer names the pushed commit if this node has delivered it before the deletion.
+    if (ReplicatorProblems.hasCommit(problem, transaction)
+        && newCreation.filter(it -> mayBeCreatedAgain(transaction, collection, it)).isEmpty()) {
+      return;
+    }
+    boolean isNew = newCreation.isPresent();
     Reason reason =
         problem.isErasure() ? Reason.ERASED : isNew ? Reason.DELETED_ID : Reason.DELETED_DOCUMENT;
     var store = new AccountStore(transaction);
@@ -64,5 +75,15 @@ record DiscardedPushes(Database database, PeerId peer) {
         || !store.isShown(Reason.DELETED_ID, collection.name(), docId)) {
       store.add(reason, collection.name(), List.of(docId));
     }
+  }
+
+  /** Returns whether this node may have forgotten an earlier document with equal commits. */
+  private boolean mayBeCreatedAgain(
+      Transaction transaction, CollectionVersion collection, LogEntry creation) {
+    var records = new RetentionRecords(transaction, collection);
+    return records.get(Figure.TRUNCATED_AT) > 0
+        || records.get(Figure.UNMARKED_UNTIL) > 0
+        || transaction.catalog().removedUpTo().containsKey(collection.collectionId())
+        || mayRepeatLost.test(creation.seq());
   }
 }

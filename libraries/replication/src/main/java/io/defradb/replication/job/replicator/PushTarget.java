@@ -65,6 +65,12 @@ public interface PushTarget {
    */
   CompletionStage<Void> awaitIdentified(PeerId peer);
 
+  /**
+   * Returns whether the write at a log position may equal one that this node has sent and then lost
+   * by a restore.
+   */
+  boolean mayRepeatLost(long seq);
+
   /** Returns whether the peer currently accepts {@link #pushAll}. */
   boolean takesBatches(PeerId peer);
 

@@ -248,7 +248,7 @@ final class ReplicatorProblems {
     return problem.cause().effect() == Problem.Effect.WARNING && hasCommit(problem, transaction);
   }
 
-  private static boolean hasCommit(Problem problem, Transaction transaction) {
+  static boolean hasCommit(Problem problem, Transaction transaction) {
     try {
       return !problem.commit().isEmpty()
           && transaction.merger().isApplied(Cid.fromText(problem.commit()));

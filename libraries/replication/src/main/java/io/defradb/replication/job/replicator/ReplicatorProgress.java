@@ -29,6 +29,7 @@ final class ReplicatorProgress implements RetryQueue {
   private final ReplicatorStore store;
   private final InstantSource clock;
   private final ReplicatorProblems problems;
+  private final DiscardedPushes discarded;
   private final Runnable onUnapplied;
   private final Runnable onProblem;
 
@@ -50,10 +51,12 @@ final class ReplicatorProgress implements RetryQueue {
       ReplicatorStore store,
       InstantSource clock,
       ReplicatorProblems problems,
+      DiscardedPushes discarded,
       Runnable onUnapplied,
       Runnable onProblem) {
     this.onProblem = onProblem;
     this.problems = problems;
+    this.discarded = discarded;
     this.onUnapplied = onUnapplied;
     this.peer = peer;
     this.store = store;
@@ -83,7 +86,7 @@ final class ReplicatorProgress implements RetryQueue {
   @Override
   public void reported(List<PushItem> items, BatchDelivery.Result result) {
     removeAccepted(items, result);
-    new DiscardedPushes(store.database(), peer).record(result);
+    discarded.record(result);
     if (!result.rejected().isEmpty()) {
       addRejected(result.rejected());
     }

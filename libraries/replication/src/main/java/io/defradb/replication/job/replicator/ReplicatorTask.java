@@ -88,7 +88,13 @@ final class ReplicatorTask {
     this.recheckTask = new RecheckTask(peer, store, problems, reader, setting);
     this.progress =
         new ReplicatorProgress(
-            peer, store, setting.clock(), problems, recheckTask::wake, this::watchRejections);
+            peer,
+            store,
+            setting.clock(),
+            problems,
+            new DiscardedPushes(store.database(), peer, target::mayRepeatLost),
+            recheckTask::wake,
+            this::watchRejections);
     this.retryTask = new RetryTask(peer, progress, reader, setting, RETRY_PACE);
     this.rejectionWatch = new RejectionWatch(peer, progress, reader, setting, this::pushAgain);
   }

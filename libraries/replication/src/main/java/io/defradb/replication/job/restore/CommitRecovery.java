@@ -144,6 +144,11 @@ public final class CommitRecovery implements ConnectionListener {
     return target == null || target.isAwaited;
   }
 
+  /** Returns whether the write at a log position may equal one that a restore has removed. */
+  public boolean mayRepeatLost(long seq) {
+    return deletions.mayRepeatLost(seq);
+  }
+
   @Override
   public void identified(Connection connection, Set<String> protocols) {
     resume(connection.remotePeer());

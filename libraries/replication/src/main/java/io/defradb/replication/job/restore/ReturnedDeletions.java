@@ -44,6 +44,9 @@ final class ReturnedDeletions {
   private boolean hasBegun;
   private boolean hasEnded;
 
+  /** Whether a peer has listed a document that this node has created again since the copy. */
+  private volatile boolean hasCreatedAgain;
+
   /** Reads the stored start. {@code startSeq} is the end of the log when the node started. */
   ReturnedDeletions(Database database, long startSeq) {
     this.database = database;
@@ -70,6 +73,10 @@ final class ReturnedDeletions {
     }
   }
 
+  synchronized boolean mayRepeatLost(long seq) {
+    return seq > copySeq && (!hasEnded || hasCreatedAgain);
+  }
+
   /** Returns false if the disk is full. */
   private boolean write(Consumer<LocalState> change) {
     try {
@@ -85,6 +92,10 @@ final class ReturnedDeletions {
 
   /** Examines the commits that a peer has from this node, after the lost ones were fetched. */
   void examine(PeerId peer, List<SentCommit> sent) {
+    if (database.read(
+        transaction -> sent.stream().anyMatch(it -> isCreatedAgain(transaction, it.cid())))) {
+      hasCreatedAgain = true;
+    }
     List<SentCommit> deletions =
         database.read(
             transaction -> sent.stream().filter(it -> followsAllWrites(transaction, it)).toList());
@@ -102,10 +113,15 @@ final class ReturnedDeletions {
     if (!own.hasAny(heads, copySeq, any -> true)) {
       REASONS.forEach(reason -> account.resolve(reason, deletion.collection(), document));
     } else if (isFrom(peer, deletion, transaction)) {
-      boolean isNew = own.hasAny(heads, copySeq, entry -> entry.op() == LogEntry.Op.CREATE);
+      boolean isNew = isCreatedAgain(transaction, deletion.cid());
       account.add(
           isNew ? Reason.DELETED_ID : Reason.DELETED_DOCUMENT, deletion.collection(), document);
     }
+  }
+
+  private boolean isCreatedAgain(Transaction transaction, Cid sent) {
+    return new OwnCommits(transaction.commits())
+        .hasAny(List.of(sent), copySeq, entry -> entry.op() == LogEntry.Op.CREATE);
   }
 
   /** Returns false for a deletion of another node, which this node has only passed on. */

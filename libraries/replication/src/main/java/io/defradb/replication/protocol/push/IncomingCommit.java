@@ -152,7 +152,7 @@ final class IncomingCommit {
       forgotten = docId == null ? null : merger.select(version.collectionId(), docId);
       boolean mayBePending = bundled.isEmpty(); // only a merge removes a pending commit
       if (!mayBePending && merger.isApplied(commit.cid())) {
-        succeed(new CommitProblems(transaction, version).of(commit.docId(), commit.cid()));
+        succeed(new CommitProblems(transaction, version).of(docId, commit.cid(), commit.owner()));
         return;
       }
       if (!bundled.isEmpty() && forgotten != null && isBelowReturningHeads(forgotten)) {

@@ -47,15 +47,22 @@ final class ReceivedProblems {
             transaction,
             merger,
             MergeQueue.collection(transaction.catalog(), commit.collectionId()));
-    List<Problem> found = new ArrayList<>(problems.of(commit.docId(), commit.cid()));
+    List<Problem> found =
+        new ArrayList<>(problems.of(commit.docId(), commit.cid(), commit.owner()));
     if (outcome instanceof MergeOutcome.Applied applied) {
       applied.violations().forEach(violation -> found.add(problems.of(commit.docId(), violation)));
     }
     return found;
   }
 
-  /** Adds warnings to the status, and logs problems except lost writes, which are ordinary. */
-  void log(ReportedCommit commit, List<Problem> problems) {
+  /**
+   * Adds warnings to the status, and logs problems except lost writes, which are ordinary. A commit
+   * that has arrived before the deletion of its document is no problem of this node.
+   */
+  void log(ReportedCommit commit, List<Problem> found) {
+    List<Problem> problems = new ArrayList<>(found);
+    problems.removeIf(
+        it -> it.cause() == Cause.DELETED_DOCUMENT && it.commit().equals(commit.cid().toString()));
     problems.stream()
         .filter(problem -> problem.cause().effect() == Problem.Effect.WARNING)
         .forEach(problem -> warn(problem, cure(problem)));

@@ -37,6 +37,7 @@ class ReplicatorProgressTest {
           InstantSource.system(),
           new ReplicatorProblems(
               new ProblemStore(node.replica().database(), PEER), System::nanoTime),
+          new DiscardedPushes(node.replica().database(), PEER, seq -> false),
           () -> {},
           () -> {});
   private final DocId docId = node.replica().create("User", "{}", EncryptionChoice.NONE);
