@@ -175,7 +175,14 @@ final class HubSelector {
       last.connection.close();
     }
     failures.remove(hub.id());
-    session = new HubSession(context, hub, connection, this::select, this::sessionFailed);
+    session =
+        new HubSession(
+            context,
+            hub,
+            connection,
+            last == null ? 0 : last.stalls(),
+            this::select,
+            this::sessionFailed);
     session.start();
     next = 0;
     if (index > 0) {

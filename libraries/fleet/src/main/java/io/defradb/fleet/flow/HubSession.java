@@ -48,6 +48,7 @@ final class HubSession implements FollowerListener {
       FlowContext context,
       PeerAddresses hub,
       Connection connection,
+      int earlierStalls,
       Runnable onStall,
       Consumer<Throwable> onFailure) {
     LinkServices services = context.services();
@@ -78,7 +79,7 @@ final class HubSession implements FollowerListener {
               check.request();
               context.onChange().run();
             });
-    this.watch = new StallWatch(services.database(), scope, connection, onStall);
+    this.watch = new StallWatch(services, scope, connection, earlierStalls, onStall);
     this.startNanos = services.host().loop().nanoTime();
   }
 
@@ -129,6 +130,11 @@ final class HubSession implements FollowerListener {
 
   boolean isStalled() {
     return watch.isStalled();
+  }
+
+  /** See {@link StallWatch#stalls}. */
+  int stalls() {
+    return watch.stalls();
   }
 
   boolean isCaughtUp() {

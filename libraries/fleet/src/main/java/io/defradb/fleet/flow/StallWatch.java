@@ -8,11 +8,13 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.pull.PullClient;
+import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schedule.TaskScope;
 import java.time.Duration;
+import java.util.random.RandomGenerator;
 
 /**
  * Finds out within seconds that a hub has stopped responding while pushes wait for it. It sends
@@ -24,6 +26,14 @@ final class StallWatch {
   private static final Backoff PROBES =
       Backoff.doubling(Duration.ofSeconds(4), Duration.ofMinutes(5));
 
+  /**
+   * The time for a response after stalls between which the backlog was never delivered. On a thin
+   * link a queue can look like a stall, and each switch of the hub would begin the same push again.
+   */
+  private static final Backoff PATIENCE =
+      Backoff.of(Duration.ofSeconds(30), Duration.ofMinutes(2), Duration.ofMinutes(5));
+
+  private final RandomGenerator random;
   private final Database database;
   private final TaskScope scope;
   private final Connection connection;
@@ -31,9 +41,18 @@ final class StallWatch {
   private final Task task;
   private boolean isProbing;
   private boolean isStalled;
+  private int earlierStalls;
 
-  StallWatch(Database database, TaskScope scope, Connection connection, Runnable onChange) {
-    this.database = database;
+  /** {@code earlierStalls} is the {@link #stalls} of the watch that this one replaces, or 0. */
+  StallWatch(
+      LinkServices services,
+      TaskScope scope,
+      Connection connection,
+      int earlierStalls,
+      Runnable onChange) {
+    this.random = services.random();
+    this.database = services.database();
+    this.earlierStalls = earlierStalls;
     this.scope = scope;
     this.connection = connection;
     this.onChange = onChange;
@@ -42,6 +61,11 @@ final class StallWatch {
 
   boolean isStalled() {
     return isStalled;
+  }
+
+  /** Counts the hubs that have stalled since the member last had no backlog. */
+  int stalls() {
+    return earlierStalls + (isStalled ? 1 : 0);
   }
 
   /** Starts to watch, because there may be something to push. */
@@ -53,6 +77,7 @@ final class StallWatch {
   private Outcome watch() {
     try (Transaction transaction = database.begin(true)) {
       if (!new PushProgress(transaction, connection.remotePeer()).isBehind()) {
+        earlierStalls = 0;
         return Outcome.DONE;
       }
     }
@@ -60,8 +85,9 @@ final class StallWatch {
       return new Outcome.Repeat(SILENCE);
     }
     isProbing = true;
+    Duration limit = earlierStalls == 0 ? RESPONSE_TIME : PATIENCE.delay(earlierStalls - 1, random);
     EventLoop.Timer late =
-        ProgressTimeout.start(connection, RESPONSE_TIME, () -> scope.execute(this::update));
+        ProgressTimeout.start(connection, limit, () -> scope.execute(this::update));
     scope.after(
         new PullClient(connection).check(PullRequest.Check.EMPTY),
         result -> {

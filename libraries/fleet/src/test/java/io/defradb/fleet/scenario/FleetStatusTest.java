@@ -207,6 +207,7 @@ class FleetStatusTest {
   void givenReportsThatWaitBehindDataOnAThinLink_thenNoHubShowsOkWhileWritesAreOverdue() {
     fleet.run(Duration.ofSeconds(20));
     fleet.network.limitRate(2_000);
+    long sentBefore = pump.host().traffic().sentBytes();
     var random = new Random(1);
     for (int i = 0; i < 200; i++) {
       create(
@@ -224,6 +225,9 @@ class FleetStatusTest {
 
     awaitAtBothHubs("pump", State.OK);
     assertThat(hub.replica().state().get("Part")).hasSize(200);
+    assertThat(pump.host().traffic().sentBytes() - sentBefore)
+        .as("the bytes for a backlog of 400 kB, which each switch of the hub sends again")
+        .isLessThan(1_700_000);
   }
 
   @Test
