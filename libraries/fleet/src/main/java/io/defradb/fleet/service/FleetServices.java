@@ -54,7 +54,7 @@ public final class FleetServices implements AutoCloseable {
   private static final Duration JOIN_WAIT = Duration.ofSeconds(10);
 
   /** An operation that can strand writes waits this long for the reports of members. */
-  private static final Duration REPORT_WAIT = Duration.ofSeconds(6);
+  private static final Duration REPORT_WAIT = Duration.ofSeconds(8);
 
   private final LocalNode node;
   private final FleetStore store;

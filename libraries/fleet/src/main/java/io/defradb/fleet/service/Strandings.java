@@ -11,20 +11,23 @@ import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Finds the undelivered writes that an operation at this hub would strand. It asks the connected
  * members for new reports first. Its methods block.
  *
- * @param reportWait how long it waits for new reports, and for a young backlog to arrive
+ * @param reportWait how long it waits for new reports, and for a backlog to arrive
  */
 record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   private static final int ASKED_MAX = 1000;
@@ -187,41 +190,60 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   }
 
   /**
-   * Waits until each connected member has reported that its backlog is empty or stalled, and
-   * returns the members that have not.
+   * Waits until each member has reported to this hub that its backlog is empty, and returns the
+   * members that have not. The age of a backlog does not end the wait, because a changed flow sends
+   * old commits again.
    */
   private Set<PeerId> awaitReports(Set<Member> members) {
+    Set<PeerId> waiting =
+        members.stream()
+            .map(Member::peer)
+            .filter(peer -> !reportWait.isZero() && mayReport(peer))
+            .limit(ASKED_MAX)
+            .collect(Collectors.toCollection(HashSet::new));
     Map<PeerId, Optional<MemberReport>> asked = new HashMap<>();
-    for (Member each : members) {
-      if (!reportWait.isZero() && asked.size() < ASKED_MAX) {
-        ask(each.peer(), asked);
-      }
-    }
     long deadline = System.nanoTime() + reportWait.toNanos();
-    while (!asked.isEmpty() && System.nanoTime() - deadline < 0) {
+    waiting.removeIf(peer -> hasDelivered(peer, asked));
+    while (!waiting.isEmpty() && System.nanoTime() - deadline < 0) {
       try {
         Thread.sleep(POLL.toMillis());
       } catch (InterruptedException stop) {
         Thread.currentThread().interrupt();
         break;
       }
-      for (PeerId peer : List.copyOf(asked.keySet())) {
-        Optional<MemberReport> report = report(peer);
-        if (!report.equals(asked.get(peer))) {
-          asked.remove(peer);
-          if (report.filter(it -> it.backlog() > 0 && !Reporter.isStalled(it)).isPresent()) {
-            ask(peer, asked);
-          }
-        }
-      }
+      waiting.removeIf(peer -> hasDelivered(peer, asked));
     }
-    return asked.keySet();
+    return waiting;
   }
 
-  private void ask(PeerId peer, Map<PeerId, Optional<MemberReport>> asked) {
-    Optional<MemberReport> before = report(peer);
-    if (member.exchange.requestReport(peer)) {
-      asked.put(peer, before);
+  /** Returns whether a member is connected, or has just been, as when its labels have changed. */
+  private boolean mayReport(PeerId peer) {
+    Instant recently = member.membership.clock().instant().minus(reportWait);
+    return member.membership.sessions().isConnected(peer)
+        || member
+            .membership
+            .contact(state, peer)
+            .filter(it -> it.time().isAfter(recently))
+            .isPresent();
+  }
+
+  /**
+   * Returns whether a new report has no backlog. Otherwise it asks for a report, unless it has
+   * asked already.
+   *
+   * @param asked the report that each member had when it was last asked
+   */
+  private boolean hasDelivered(PeerId peer, Map<PeerId, Optional<MemberReport>> asked) {
+    Optional<MemberReport> report = report(peer);
+    if (report.equals(asked.get(peer))) {
+      return false;
     }
+    if (asked.remove(peer) != null && report.filter(it -> it.backlog() == 0).isPresent()) {
+      return true;
+    }
+    if (member.exchange.requestReport(peer)) {
+      asked.put(peer, report);
+    }
+    return false;
   }
 }
