@@ -56,11 +56,18 @@ public record Eviction(
     EVICTED,
     /** Some of the document's log entries wait for a scan of the log. */
     CLEARING,
-    /** The heads are being fetched and applied again. */
-    RETURNING
+    /** The heads are being fetched. Nothing is applied until their whole history is here. */
+    RETURNING,
+    /** The history is too long for one transaction, and is being applied part by part. */
+    RETURNING_IN_PARTS
   }
 
   private static final int ANCESTORS_MAX = 16_384;
+
+  /** Returns whether the evicted history is being fetched or applied again. */
+  public boolean isReturning() {
+    return state == State.RETURNING || state == State.RETURNING_IN_PARTS;
+  }
 
   /** Returns whether a commit is known to belong to the evicted history. */
   public boolean contains(Cid commit) {
@@ -99,6 +106,11 @@ public record Eviction(
         Stream.concat(more.stream(), ancestors.stream()).distinct().limit(ANCESTORS_MAX).toList();
     return new Eviction(
         state, heads, all, seq, epochSecond, isPermanent, isDelivered, custody, isCopy);
+  }
+
+  /** Lets some commits below the heads be applied before the rest of a returning history. */
+  public Eviction withParts(Collection<Cid> parts) {
+    return withAncestors(parts).withState(State.RETURNING_IN_PARTS);
   }
 
   byte[] encode() {

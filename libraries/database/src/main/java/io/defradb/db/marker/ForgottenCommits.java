@@ -4,6 +4,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,21 @@ public record ForgottenCommits(
 
   /** Returns whether the evicted history is being applied again. */
   public boolean isReturning() {
-    return eviction != null && eviction.state() == Eviction.State.RETURNING;
+    return eviction != null && eviction.isReturning();
+  }
+
+  /**
+   * Returns the commits whose histories are fetched and merged for a received commit. An evicted
+   * document returns with all its heads or not at all, because it would otherwise show an outdated
+   * state. A commit below these heads therefore brings nothing back.
+   */
+  public List<Cid> tips(Cid commit) {
+    if (eviction == null
+        || eviction.state() != Eviction.State.RETURNING
+        || !eviction.contains(commit)) {
+      return List.of(commit);
+    }
+    return eviction.heads().contains(commit) ? eviction.heads() : List.of();
   }
 
   /**

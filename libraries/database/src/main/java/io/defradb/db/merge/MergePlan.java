@@ -28,6 +28,7 @@ final class MergePlan {
   record Step(Cid cid, boolean isChain) {}
 
   private final MergeSource source;
+  private final List<Cid> tips;
   private List<Step> steps = new ArrayList<>();
   private final Set<Cid> missing = new HashSet<>();
   private final Set<Cid> missingKeys = new HashSet<>();
@@ -42,15 +43,16 @@ final class MergePlan {
   /** A commit whose parents are being traversed. */
   private record Open(Step step, Deque<Cid> parents) {}
 
-  private MergePlan(MergeSource source) {
+  private MergePlan(MergeSource source, List<Cid> tips) {
     this.source = source;
+    this.tips = tips;
   }
 
   /** Plans the merge of {@code tip}. Throws PEER_FAULT if a block cannot be part of a commit. */
   static MergePlan of(MergeSource source, Cid tip) {
     requireBlock(tip);
-    var plan = new MergePlan(source);
-    plan.walk(tip);
+    var plan = new MergePlan(source, source.pruned().tips(tip));
+    plan.tips.forEach(plan::walk);
     return plan;
   }
 
@@ -73,15 +75,15 @@ final class MergePlan {
 
   /**
    * Returns what to merge after the first {@code applied} steps: commits of the same kind, about
-   * {@code distance} steps apart, and finally the planned one. This keeps the traversal below each
-   * of them short.
+   * {@code distance} steps apart, and the planned ones. This keeps the traversal below each of them
+   * short.
    */
   List<Cid> stages(int applied, int distance) {
     List<Cid> stages = new ArrayList<>();
     int since = 0;
     for (Step step : steps.subList(applied, steps.size())) {
       since++;
-      if (since >= distance && step.isChain() == isChain()) {
+      if (tips.contains(step.cid()) || (since >= distance && step.isChain() == isChain())) {
         stages.add(step.cid());
         since = 0;
       }

@@ -48,6 +48,11 @@ final class PrunedBlocks {
     }
   }
 
+  /** See {@link ForgottenCommits#tips}. */
+  List<Cid> tips(Cid commit) {
+    return forgotten == null ? List.of(commit) : forgotten.tips(commit);
+  }
+
   /** Deletes the record that a keeper has classified an applied block as new. */
   void noteApplied(Cid cid) {
     if (forgotten != null && forgotten.cutHeight(cid) == DocumentMarkers.NEW) {
@@ -110,7 +115,7 @@ final class PrunedBlocks {
     if (eviction.heads().stream().allMatch(isApplied)) {
       endReturn(collection, selected.markers(), eviction);
     } else if (!stages.isEmpty()) {
-      selected.markers().put(eviction.withAncestors(stages));
+      selected.markers().put(eviction.withParts(stages));
     }
   }
 

@@ -184,8 +184,7 @@ final class SummaryMerge {
   private void endEviction() {
     Eviction eviction = markers.eviction();
     if (eviction != null) {
-      if (eviction.state() != Eviction.State.RETURNING
-          || !summary.included().keySet().containsAll(eviction.heads())) {
+      if (!eviction.isReturning() || !summary.included().keySet().containsAll(eviction.heads())) {
         throw ForgottenCommits.of(markers).waitsForKeeper();
       }
       document.applier().logAsReturn(eviction.heads().containsAll(summary.heads()));

@@ -6,7 +6,6 @@ import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
-import io.defradb.db.log.Origin;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
@@ -90,9 +89,9 @@ public final class LogRemoval {
    * Deletes the commits below a document's heads, the newest first. Returns false if they are too
    * many for this transaction.
    *
-   * @param lastByOrigin receives the last commit of each origin
+   * @param removed receives the entries of the deleted commits, the newest first
    */
-  boolean removeHistory(DocumentRecord record, Map<Origin, Cid> lastByOrigin) {
+  boolean removeHistory(DocumentRecord record, List<LogEntry> removed) {
     Set<Cid> seen = new HashSet<>();
     List<Cid> parents = new ArrayList<>();
     record.heads().forEach(head -> parents.add(head.cid()));
@@ -103,9 +102,8 @@ public final class LogRemoval {
         remove(value);
         for (int i = value.entries.size() - 1; i >= 0 && value.pack.size() > 0; i--) {
           LogEntry entry = value.entries.get(i);
-          Cid commit = Objects.requireNonNull(entry.cid());
-          seen.add(commit);
-          lastByOrigin.putIfAbsent(entry.origin(), commit);
+          seen.add(Objects.requireNonNull(entry.cid()));
+          removed.add(entry);
           parents.addAll(entry.heads());
         }
       }

@@ -25,14 +25,20 @@ import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.ColumnFamily;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Removes documents and history in one transaction. Not thread-safe. */
 public final class Removal {
+  private static final int RECENT_MAX = 32;
+
   private final Transaction transaction;
   private final ApplyContext target;
   private final LogRemoval log;
@@ -79,21 +85,41 @@ public final class Removal {
     isDigestChanged |= marker.heads().isEmpty();
     // A peer may not have read the revocations yet whose log entries go with the document.
     new UnloggedRights(transaction).addIfRevoked(collection, docId, target.clock().instant());
-    // A peer that has not seen the later commits knows the document by the last commit that it
-    // sent.
-    Map<Origin, Cid> lastByOrigin = new HashMap<>();
-    boolean isComplete = log.removeHistory(record, lastByOrigin) && !isCut;
-    lastByOrigin.values().removeAll(marker.heads());
+    List<LogEntry> removed = new ArrayList<>();
+    boolean isComplete = log.removeHistory(record, removed) && !isCut;
     Eviction kept =
-        marker.heads().isEmpty() || lastByOrigin.isEmpty()
-            ? marker
-            : marker.withAncestors(lastByOrigin.values());
+        marker.heads().isEmpty() ? marker : marker.withAncestors(repeatable(removed, marker));
     if (!isComplete) {
       markers.put(kept.withState(Eviction.State.CLEARING));
       new SweptDocument(collection.collectionId(), docId, false).add(transaction.local());
     } else if (!marker.heads().isEmpty()) {
       markers.put(kept);
     }
+  }
+
+  /**
+   * Returns the commits below the heads that a marker names, so that a peer can repeat them. A peer
+   * that has not seen the later commits knows the document by the last commit that it has sent or
+   * signed. A restored peer knows an older commit, about which no keeper may be left to ask once
+   * Kafka has the document.
+   */
+  private static List<Cid> repeatable(List<LogEntry> newestFirst, Eviction marker) {
+    boolean keepsRecent =
+        marker.isDelivered()
+            && marker.isPermanent()
+            && newestFirst.stream().anyMatch(entry -> entry.origin() instanceof Origin.Remote);
+    Set<Origin> origins = new HashSet<>();
+    Set<String> signers = new HashSet<>();
+    List<Cid> commits = new ArrayList<>();
+    for (LogEntry entry : newestFirst) {
+      boolean isLastSent = origins.add(entry.origin());
+      boolean isLastSigned = entry.signer() != null && signers.add(entry.signer());
+      if (isLastSent || isLastSigned || (keepsRecent && commits.size() < RECENT_MAX)) {
+        commits.add(Objects.requireNonNull(entry.cid()));
+      }
+    }
+    commits.removeAll(marker.heads());
+    return commits;
   }
 
   /**

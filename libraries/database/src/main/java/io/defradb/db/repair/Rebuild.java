@@ -137,7 +137,7 @@ public final class Rebuild {
     }
     DocumentMarkers markers = view.markers(collection, docId);
     Eviction eviction = markers.eviction();
-    if (markers.isErased() || (eviction != null && eviction.state() != Eviction.State.RETURNING)) {
+    if (markers.isErased() || (eviction != null && !eviction.isReturning())) {
       new SweptDocument(collection.collectionId(), docId, markers.isErased())
           .add(view.transaction().local());
       return;

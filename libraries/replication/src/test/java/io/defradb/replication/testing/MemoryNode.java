@@ -231,7 +231,7 @@ public final class MemoryNode {
     }
 
     @Override
-    public void noteAncestor(CollectionVersion collection, DocId docId, Cid commit) {}
+    public void notePart(CollectionVersion collection, DocId docId, Cid commit) {}
 
     @Override
     public CompletionStage<Verdict> classifyBlocks(

@@ -44,9 +44,20 @@ public abstract class RetentionNodes {
 
   /** Starts a node. One that is not a Java node has only the Go node's protocols. */
   public final SimulatedNode node(String name, boolean isJava) {
+    return node(name, isJava, SimulatedNode.Proof.TOLD);
+  }
+
+  public final SimulatedNode node(String name, boolean isJava, SimulatedNode.Proof proof) {
     var node =
         new SimulatedNode(
-            network, name, SDL, ProtectedNotes.PROTECTION, List.of(), !isJava, name.hashCode());
+            network,
+            name,
+            SDL,
+            ProtectedNotes.PROTECTION,
+            List.of(),
+            !isJava,
+            proof,
+            name.hashCode());
     if (isJava) {
       node.useRetention();
     }

@@ -227,9 +227,11 @@ public record DocumentReturns(
           if (marker.state() == Eviction.State.CLEARING) {
             throw markers.clearing();
           }
-          boolean isBegun = isReturning || transaction.commits().tip(collection, docId).isPresent();
-          markers.put(
-              marker.withState(isBegun ? Eviction.State.RETURNING : Eviction.State.EVICTED));
+          if (isReturning && !marker.isReturning()) {
+            markers.put(marker.withState(Eviction.State.RETURNING));
+          } else if (!isReturning && transaction.commits().tip(collection, docId).isEmpty()) {
+            markers.put(marker.withState(Eviction.State.EVICTED));
+          }
           evicted.add(DocumentHeads.of(docId, marker.heads()));
         }
       }

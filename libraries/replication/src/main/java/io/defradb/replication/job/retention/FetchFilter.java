@@ -53,7 +53,9 @@ public record FetchFilter(DocumentReturns returns, InstantSource clock, boolean 
         var forgotten =
             ForgottenCommits.of(transaction.markers().of(collection.collectionId(), docId));
         if (!forgotten.isEmpty()
-            && document.heads().stream().map(Cid::fromText).allMatch(forgotten::contains)) {
+            && document.heads().stream()
+                .map(Cid::fromText)
+                .allMatch(head -> forgotten.contains(head) || forgotten.tips(head).isEmpty())) {
           skipped.add(document);
         } else if (until > 0
             && forgotten.isEmpty()

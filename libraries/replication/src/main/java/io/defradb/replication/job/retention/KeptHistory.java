@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,20 +81,26 @@ public final class KeptHistory implements RemovedHistory {
               if (!isOld) {
                 return returns.bringBack(collection, List.of(docId), sources);
               }
-              noteAncestor(collection, docId, commit);
+              update(collection, docId, current -> current.withAncestors(List.of(commit)));
               return CompletableFuture.completedFuture(null);
             },
             returns.workers());
   }
 
   @Override
-  public void noteAncestor(CollectionVersion collection, DocId docId, Cid commit) {
+  public void notePart(CollectionVersion collection, DocId docId, Cid commit) {
+    update(
+        collection,
+        docId,
+        marker -> marker.isReturning() ? marker.withParts(List.of(commit)) : marker);
+  }
+
+  private void update(CollectionVersion collection, DocId docId, UnaryOperator<Eviction> change) {
     ConflictRetry.OWN.commit(
         database,
         transaction -> {
           DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
-          Optional.ofNullable(markers.eviction())
-              .ifPresent(marker -> markers.put(marker.withAncestors(List.of(commit))));
+          Optional.ofNullable(markers.eviction()).map(change).ifPresent(markers::put);
         });
   }
 

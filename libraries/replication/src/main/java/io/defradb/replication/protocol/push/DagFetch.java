@@ -117,12 +117,13 @@ final class DagFetch {
   /**
    * Fetches the blocks and returns those that are not stored yet. Fails if a block is malformed,
    * and with TOO_LARGE if the history does not end. {@code bundled} are the blocks sent along with
-   * the commit, including the commit itself.
+   * the commit, including the commit itself. {@code tips} is that commit, or the heads of a
+   * returning document.
    */
-  CompletableFuture<Map<Cid, Bytes>> start(Cid tip, List<Bytes> bundled) {
+  CompletableFuture<Map<Cid, Bytes>> start(List<Cid> tips, List<Bytes> bundled) {
     onWorker(
         () -> {
-          if (areAncestorsMissing(tip, bundled) && services.subDags().isSupportedBy(from)) {
+          if (areAncestorsMissing(tips, bundled) && services.subDags().isSupportedBy(from)) {
             fetchSubDag();
           } else {
             fetchMore();
@@ -132,10 +133,10 @@ final class DagFetch {
   }
 
   /** Returns whether older commits are missing, and not only parts of the commit itself. */
-  private boolean areAncestorsMissing(Cid tip, List<Bytes> bundled) {
+  private boolean areAncestorsMissing(List<Cid> tips, List<Bytes> bundled) {
     bundled.forEach(block -> bundledBlocks.put(BlockCodec.cid(block.unsafeArray()), block));
-    ancestors.add(tip);
-    examine(merger -> List.of(tip));
+    ancestors.addAll(tips);
+    examine(merger -> tips);
     synchronized (this) {
       bundledBlocks.clear();
       ancestors.retainAll(missing);

@@ -155,8 +155,9 @@ final class IncomingCommit {
         succeed(new CommitProblems(transaction, version).of(docId, commit.cid(), commit.owner()));
         return;
       }
-      if (!bundled.isEmpty() && forgotten != null && isBelowReturningHeads(forgotten)) {
-        succeed(List.of());
+      Eviction marker = forgotten == null ? null : forgotten.eviction();
+      if (!mayBePending && marker != null && marker.contains(commit.cid())) {
+        succeed(List.of()); // a repeated commit is delivered, even if a running return fails
         return;
       }
       heads = heads(transaction.commits(), version, commit.docId());
@@ -169,6 +170,7 @@ final class IncomingCommit {
       wasCut = cut != null;
       boolean hasKeeper = cut == null || !cut.frontier().isEmpty();
       fetch(
+          forgotten == null ? List.of(commit.cid()) : forgotten.tips(commit.cid()),
           heads,
           new PossiblyPrunedBlocks(
               version.collectionId(),
@@ -184,20 +186,7 @@ final class IncomingCommit {
     }
   }
 
-  /**
-   * Returns whether the commit is an old one of a document that is being returned. A peer's
-   * repeated push must not apply it, because the document keeps that older state if the return
-   * fails.
-   */
-  private boolean isBelowReturningHeads(ForgottenCommits forgotten) {
-    Eviction marker = forgotten.eviction();
-    return marker != null
-        && forgotten.isReturning()
-        && marker.contains(commit.cid())
-        && !marker.heads().contains(commit.cid());
-  }
-
-  private void fetch(List<Cid> heads, PossiblyPrunedBlocks pruned) {
+  private void fetch(List<Cid> tips, List<Cid> heads, PossiblyPrunedBlocks pruned) {
     BlockSession session = services.exchange.session(List.of(from));
     var fetch =
         new DagFetch(
@@ -208,7 +197,7 @@ final class IncomingCommit {
             () -> known(heads),
             blocks -> services.merges.pending().keep(commit.merge(blocks)));
     transfer = new Transfer(session, fetch);
-    await(State.FETCHING, fetch.start(commit.cid(), bundled), fetched -> resolve(pruned, fetched));
+    await(State.FETCHING, fetch.start(tips, bundled), fetched -> resolve(pruned, fetched));
   }
 
   private void resolve(PossiblyPrunedBlocks pruned, Map<Cid, Bytes> fetched) {
@@ -339,7 +328,7 @@ final class IncomingCommit {
             .findFirst()
             .orElseThrow(FetchMemoryBudget::tooManyBlocks);
     if (isReturning) {
-      services.history.noteAncestor(
+      services.history.notePart(
           Objects.requireNonNull(collection), Objects.requireNonNull(commit.docId()), part);
     }
     CompletionStage<Boolean> applied =

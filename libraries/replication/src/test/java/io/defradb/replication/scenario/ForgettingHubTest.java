@@ -1,0 +1,109 @@
+package io.defradb.replication.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.document.DocId;
+import io.defradb.replication.testing.RetentionNodes;
+import io.defradb.replication.testing.SimulatedNode;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A hub without a keeper receives commits of a document that only Kafka still has. */
+class ForgettingHubTest extends RetentionNodes {
+  private final SimulatedNode other = node("other", true);
+
+  @Test
+  void givenTwoEvictedHeads_whenASenderHasOnlyOne_thenTheDocumentStaysEvictedUntilBothReturn() {
+    DocId docId = evictTwoBranches(3);
+    other.kill();
+
+    increment(edge, docId, 1);
+    for (int second = 0; second < 60; second++) {
+      run(1);
+      assertThat(readings(hub)).isEmpty();
+    }
+    assertThat(edge.replication().account().pending()).isEqualTo(1);
+    other.start();
+    push(other, edge);
+    run(600);
+
+    assertThat(total(hub)).isEqualTo(7);
+    assertThat(events(hub)).hasSize(1);
+    assertThat(edge.replication().account().pending()).isZero();
+  }
+
+  @Test
+  void givenTwoBranchesThatExceedATransaction_whenASenderHasBoth_thenTheDocumentReturnsAtOnce() {
+    DocId docId = evictTwoBranches(600);
+    push(other, edge);
+    run(10);
+    other.kill();
+
+    increment(edge, docId, 1);
+    run(5);
+
+    assertThat(total(hub)).isEqualTo(1_201);
+    assertThat(events(hub)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 50})
+  void givenADeviceThatSwitchesHubs_whenItRepeatsEvictedCommits_thenTheyAreDelivered(int later) {
+    SimulatedNode device = node("device", true, SimulatedNode.Proof.SIGNED);
+    push(device, edge);
+    DocId docId = create(device, "a");
+    increment(device, docId, 2);
+    run(2);
+    increment(edge, docId, later);
+    evictAtHub();
+    edge.kill();
+
+    push(device, hub);
+    run(120);
+
+    assertThat(device.replication().account().pending()).isZero();
+    assertThat(readings(hub)).isEmpty();
+  }
+
+  @Test
+  void givenADeviceThatIsRestored_whenItRepeatsAnOlderEvictedCommit_thenItIsDelivered() {
+    hub.kill();
+    DocId docId = create(edge, "a");
+    increment(edge, docId, 1);
+    run(2);
+    var copy = edge.disk().copy();
+    increment(edge, docId, 2);
+    hub.start();
+    run(60);
+    evictAtHub();
+
+    edge.kill();
+    edge.disk().restore(copy);
+    edge.start();
+    run(120);
+
+    assertThat(edge.replication().account().pending()).isZero();
+    assertThat(readings(hub)).isEmpty();
+  }
+
+  /** Lets the edge and the other node increment a document concurrently, and the hub evict it. */
+  private DocId evictTwoBranches(int increments) {
+    push(other, hub);
+    DocId docId = create(edge, "a");
+    create(other, "a");
+    increment(edge, docId, increments);
+    increment(other, docId, increments);
+    evictAtHub();
+    return docId;
+  }
+
+  private void evictAtHub() {
+    run(10);
+    deliver();
+    hub.retention().set(READING, afterKafka(Duration.ZERO, 0, 0));
+    run(10);
+    assertThat(readings(hub)).isEmpty();
+  }
+}
