@@ -170,6 +170,25 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenADeviceThatHasForgottenAPush_whenItDeletesTheDocument_thenTheDeletionIsPending() {
+    DocId reading = create(north, "Reading", "{'site':'north','value':1}");
+    SimulatedDisk.Copy beforeThePush = north.disk().copy();
+    settle();
+    offline(
+        () -> {
+          north.kill();
+          north.disk().restore(beforeThePush);
+          north.start();
+          north.replica().delete("Reading", reading);
+          assertThat(account().pending()).isOne();
+        });
+
+    fleet.await("it has arrived", () -> account().pending() == 0);
+    assertThat(hub.replica().state().get("Reading"))
+        .isEqualTo(north.replica().state().get("Reading"));
+  }
+
+  @Test
   void givenDeliveredAndUnsentReadings_whenTheirFlowIsRemoved_thenOnlyTheUnsentAreWithheld() {
     create(north, "Reading", "{'site':'north','value':1}");
     fleet.await("the first has arrived", () -> account().pending() == 0);

@@ -134,15 +134,16 @@ final class DocumentSelection {
     return hasLeft;
   }
 
-  /** Returns whether this node has deleted a document of a flow that it has got from elsewhere. */
+  /**
+   * Returns whether this node has deleted a document of a flow. The peer may have it from another
+   * node, or by a push whose record a power cut or a restore has removed.
+   */
   private boolean isCopyOfFlow(CollectionVersion collection, CollectionFilter filter, DocId docId) {
-    var own = new OwnCommits(transaction.commits());
     List<Cid> heads = transaction.commits().compositeHeads(docId).orElse(List.of());
     return recipient.hasLeftFlow(transaction, collection.collectionId(), filter.json(), docId, 0)
         && heads.stream()
             .flatMap(head -> transaction.commits().entry(head).stream())
-            .anyMatch(OwnCommits::isOwn)
-        && own.creation(heads).filter(OwnCommits::isOwn).isEmpty();
+            .anyMatch(OwnCommits::isOwn);
   }
 
   /**
