@@ -58,7 +58,7 @@ public record Reinstallations(World world, Dice dice) implements Feature {
     Member author = write.author();
     verdict.allowAlarm(copy.type(), copy.docId());
     if (!copy.isDeleted()
-        && !copy.type().key.isEmpty()
+        && copy.type().fields.getOrDefault(copy.type().key, "").contains("@key")
         && old.values().get(Type.STATE).equals(copy.values().get(Type.STATE))
         && author.isActive()
         && author.journal().has(write.cid())
