@@ -118,6 +118,7 @@ final class HubSession implements FollowerListener {
   /** Notes that the local log has grown. */
   void changed() {
     delivery.changed();
+    withheld.changed();
     watch.changed();
   }
 

@@ -11,11 +11,15 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schedule.TaskScope;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Asks a hub for the commits that count as withheld since a flow has changed. The hub has such a
- * commit if its acknowledgement was lost, or came after the change. Used in its scope only.
+ * commit if its acknowledgement was lost, or came after the change. It also asks for the commits of
+ * cut documents, whose history may no longer show that they were within the flow. Used in its scope
+ * only.
  */
 final class WithheldCheck {
   /** The last pushes of the previous flows end within this time. */
@@ -27,6 +31,9 @@ final class WithheldCheck {
   private final Runnable onChange;
   private final Task task;
 
+  /** The withheld commits that the hub was asked for since the last request. */
+  private final Set<Cid> asked = new HashSet<>();
+
   WithheldCheck(Accounting accounting, TaskScope scope, Connection connection, Runnable onChange) {
     this.accounting = accounting;
     this.scope = scope;
@@ -37,11 +44,19 @@ final class WithheldCheck {
 
   /** Schedules a check, because the connection is new or the plan may have changed. */
   void request() {
+    asked.clear();
+    task.request(DELAY);
+  }
+
+  /** Schedules a check of further commits, because the log has grown. */
+  void changed() {
     task.request(DELAY);
   }
 
   private Outcome ask() {
-    List<Cid> commits = accounting.possiblyDelivered(PullRequest.COMMITS_MAX);
+    List<Cid> uncertain = accounting.possiblyDelivered(PullRequest.COMMITS_MAX);
+    asked.retainAll(Set.copyOf(uncertain));
+    List<Cid> commits = uncertain.stream().filter(asked::add).toList();
     if (!commits.isEmpty()) {
       scope.after(
           client.check(new PullRequest.Check(Bytes.EMPTY, commits)),

@@ -189,6 +189,25 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenADeliveredMoveOutOfTheFilter_whenTheHistoryIsCutAtOnce_thenNothingStaysWithheld() {
+    SimulatedFleet.apply(hub, YAML + "retention: [{collection: Reading, keepHistory: 1}]");
+    DocId reading = create(north, "Reading", "{'site':'south','value':1}");
+    for (int i = 2; i < 5; i++) {
+      update(north, "Reading", reading, "{'site':'north','value':" + i + "}");
+    }
+    settle();
+
+    update(north, "Reading", reading, "{'site':'south','value':5}");
+    fleet.run(Duration.ofSeconds(3));
+    north.kill();
+    north.start();
+
+    awaitEntries();
+    update(north, "Reading", reading, "{'value':6}");
+    awaitEntries("outside_filter Reading 1");
+  }
+
+  @Test
   void givenDeliveredAndUnsentReadings_whenTheirFlowIsRemoved_thenOnlyTheUnsentAreWithheld() {
     create(north, "Reading", "{'site':'north','value':1}");
     fleet.await("the first has arrived", () -> account().pending() == 0);

@@ -244,12 +244,12 @@ public final class Accounting implements DeliveryProgress {
     return outbound(snapshot).undelivered(collection);
   }
 
-  /** Returns withheld commits that an earlier filter may have sent without an acknowledgement. */
+  /** Returns withheld commits that may have been sent by an earlier filter, or before a cut. */
   public synchronized List<Cid> possiblyDelivered(int max) {
     try (Transaction transaction = database.begin(true)) {
       withheld.update(transaction, outbound(transaction).rules());
       return withheld
-          .olderThanRules()
+          .uncertain(transaction)
           .sorted()
           .limit(max)
           .flatMap(seq -> transaction.log().entry(seq).map(LogEntry::cid).stream())

@@ -1,5 +1,6 @@
 package io.defradb.replication.job.account;
 
+import io.defradb.db.CommitReader;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.account.OwnCommits;
@@ -107,11 +108,15 @@ final class WithheldTally {
     groups.values().removeIf(group -> group.named.isEmpty() && group.unnamed == 0);
   }
 
-  /** Returns the positions of the named commits that were made under another rule. */
-  Stream<Long> olderThanRule() {
+  /**
+   * Returns the positions of the named commits that were made under another rule, or whose cut
+   * history may no longer show that they were within the filter.
+   */
+  Stream<Long> uncertain(CommitReader commits) {
     return groups.values().stream()
-        .flatMap(group -> group.named.values().stream())
-        .filter(seq -> seq <= ruleSeq);
+        .flatMap(group -> group.named.entrySet().stream())
+        .filter(named -> named.getValue() <= ruleSeq || commits.isCut(named.getKey()))
+        .map(Map.Entry::getValue);
   }
 
   boolean hasUnnamed() {

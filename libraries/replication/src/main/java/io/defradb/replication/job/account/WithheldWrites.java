@@ -82,9 +82,9 @@ final class WithheldWrites {
         rule.signature(), rule.transaction.log().newestSeq(), rule.marks.completeSeq());
   }
 
-  /** Returns the positions of the named commits that were made under other filters. */
-  Stream<Long> olderThanRules() {
-    return tallies.values().stream().flatMap(WithheldTally::olderThanRule);
+  /** Returns the positions of the named commits that may have been sent nevertheless. */
+  Stream<Long> uncertain(Transaction transaction) {
+    return tallies.values().stream().flatMap(tally -> tally.uncertain(transaction.commits()));
   }
 
   /** Notes that documents have left the tallies without an entry in the log. */
