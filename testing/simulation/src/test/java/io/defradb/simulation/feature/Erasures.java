@@ -98,10 +98,25 @@ public final class Erasures implements Feature {
                   it -> it != ErasureStatus.State.CONFIRMED && it != ErasureStatus.State.NO_COPY);
       if (isOpen && (member.isActive() || !canHaveHad(member, order.docId))) {
         verdict.fail("an erasure is never complete", "%s waits for %s: %s", hub, member, status);
-      } else if (!isOpen && member.isRunning() && member.copy(order.docId).isPresent()) {
+      } else if (!isOpen
+          && member.isRunning()
+          && member.copy(order.docId).isPresent()
+          && !hasLostReceipt(member, order, status)) {
         verdict.fail("an erasure's status omits a copy", "%s omits %s: %s", hub, member, status);
       }
     }
+  }
+
+  /**
+   * Returns whether a revoked member has confirmed an order, and was then restored from an older
+   * backup. No hub can learn of that copy.
+   */
+  private static boolean hasLostReceipt(Member member, Order order, ErasureStatus status) {
+    return !member.isActive()
+        && status.nodes().stream()
+            .filter(node -> node.peerId().equals(member.peerId))
+            .anyMatch(node -> node.state() == ErasureStatus.State.CONFIRMED)
+        && member.wasRestoredSince(order.time);
   }
 
   /**

@@ -41,6 +41,7 @@ public final class Member {
   private Duration copiesTime = Duration.ZERO;
   private final List<Loss> losses = new ArrayList<>();
   private boolean isJournalAhead;
+  private Duration lastRestore = Duration.ZERO;
   private boolean isDestroyed;
   @Nullable Revocation revocation;
 
@@ -140,6 +141,7 @@ public final class Member {
   public void restore(Backup backup) {
     kill();
     node.disk().restore(backup.disk);
+    lastRestore = world.now();
     rollBack(backup.journal.upTo(Long.MAX_VALUE), backup.time);
   }
 
@@ -154,6 +156,10 @@ public final class Member {
   private void rollBack(Journal earlier, Duration since) {
     journal = earlier;
     losses.add(new Loss(since, world.now()));
+  }
+
+  public boolean wasRestoredSince(Duration time) {
+    return lastRestore.compareTo(time) >= 0;
   }
 
   /** Returns whether its disk may have lost what it wrote at a time. */
