@@ -195,10 +195,11 @@ class FleetAccountTest {
     for (int i = 2; i < 5; i++) {
       update(north, "Reading", reading, "{'site':'north','value':" + i + "}");
     }
-    settle();
+    fleet.run(Duration.ofMinutes(3));
+    long cut = north.retention().summaries().get(0).cutCommits();
 
     update(north, "Reading", reading, "{'site':'south','value':5}");
-    fleet.run(Duration.ofSeconds(3));
+    fleet.await("it has cut", () -> north.retention().summaries().get(0).cutCommits() > cut);
     north.kill();
     north.start();
 
