@@ -58,6 +58,11 @@ public interface ErasurePeers {
     return Optional.empty();
   }
 
+  /** Returns the IDs of the hubs that have left the fleet at or after a log position. */
+  default Set<String> hubsGoneSince(long seq) {
+    return Set.of();
+  }
+
   default boolean isConnected(String peerId) {
     return false;
   }

@@ -98,6 +98,16 @@ final class StatusReader {
         }
       }
     }
+    // A hub that leaves without a receipt cannot name the members that have left before it. This
+    // node has allowed for that only if it has examined the documents afterwards.
+    boolean hasExamined = records.holders(id).filter(it -> it.contains(peers.self())).isPresent();
+    long examinedSeq = hasExamined ? records.appliedSeq(id).orElse(0L) : 0;
+    if (peers.hubsGoneSince(examinedSeq).stream()
+        .anyMatch(hub -> found.contains(hub) && !receipts.containsKey(hub))) {
+      known.values().stream()
+          .filter(node -> node.hasLeft() && !receipts.containsKey(node.peerId()))
+          .forEach(node -> found.add(node.peerId()));
+    }
     found.remove(peers.self());
     List<ErasurePeers.Node> nodes = new ArrayList<>();
     known.values().stream().filter(node -> found.contains(node.peerId())).forEach(nodes::add);

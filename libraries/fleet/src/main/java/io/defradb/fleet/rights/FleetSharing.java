@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Derives what is exchanged with each peer from the fleet's description. Collections that the
@@ -165,6 +166,15 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
                             new FleetNode(
                                 it.peer(), it.name(), directory.hasLeft(state, it.peer()))))
         .toList();
+  }
+
+  @Override
+  public Set<String> hubsGoneSince(long seq) {
+    return records.state().filter(FleetState::isHub).stream()
+        .flatMap(state -> PossibleHolders.formerHubs(state, registry))
+        .filter(hub -> histories.leftSeq(hub) >= seq)
+        .map(PeerId::toString)
+        .collect(Collectors.toSet());
   }
 
   @Override

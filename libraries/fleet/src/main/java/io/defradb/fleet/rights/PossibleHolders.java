@@ -43,10 +43,13 @@ final class PossibleHolders {
     this.recorder = recorder;
     this.past = past;
     this.traces = past.traces();
-    state.revocations().all().stream()
+    formerHubs(state, registry).forEach(peer -> formerHubs.add(peer.toString()));
+  }
+
+  static Stream<PeerId> formerHubs(FleetState state, Registry registry) {
+    return state.revocations().all().stream()
         .map(revocation -> revocation.value().peer())
-        .filter(peer -> state.isRevoked(peer) && registry.find(peer).isEmpty())
-        .forEach(peer -> formerHubs.add(peer.toString()));
+        .filter(peer -> state.isRevoked(peer) && registry.find(peer).isEmpty());
   }
 
   /** Returns their peer IDs. A member that has moved takes the documents to its other groups. */

@@ -220,6 +220,8 @@ class FleetErasureTest {
 
   @Test
   void givenARevokedHub_thenItIsNamedUntilItIsForgotten() {
+    fleet.join("west", "", Map.of("site", "west")).kill();
+    hub.fleet().revoke("west", true);
     otherHub.kill();
     hub.fleet().revoke("hub-b", true);
 
@@ -234,6 +236,31 @@ class FleetErasureTest {
             tuple("hub-b", State.UNSUPPORTED));
     hub.erasures().forget(otherHub.id().toString());
     assertThat(hub.erasures().status(order).isComplete()).isTrue();
+  }
+
+  @Test
+  void givenADeviceThatADeadHubHasSuppliedAndRevoked_whenThatHubIsRevokedLater_thenItIsNamed() {
+    SimulatedMember stolen = fleet.join("stolen", "", Map.of("site", "north"));
+    fleet.run(Duration.ofSeconds(20));
+    hub.kill();
+    DocId bob =
+        north
+            .replica()
+            .create("Customer", "{\"site\":\"north\",\"name\":\"Bob\"}", EncryptionChoice.NONE);
+    fleet.await("it has both", () -> count(stolen) == 2);
+    stolen.kill();
+    otherHub.fleet().revoke("stolen", true);
+    fleet.run(Duration.ofSeconds(20));
+    otherHub.kill();
+    hub.start();
+    fleet.await("the device has delivered the document", () -> count(hub) == 2);
+    String order = erase(hub, bob);
+
+    hub.fleet().revoke("hub-b", true);
+
+    assertThat(hub.erasures().status(order).nodes())
+        .extracting(ErasureStatus.Node::name)
+        .contains("stolen");
   }
 
   @Test

@@ -46,6 +46,11 @@ public interface Members {
     return List.of();
   }
 
+  /** On a hub, returns the IDs of the hubs that were revoked at or after a log position. */
+  default Set<String> hubsGoneSince(long seq) {
+    return Set.of();
+  }
+
   /** On a hub, returns all filters by which a member was ever allowed to read a collection. */
   default List<String> grantedFilters(PeerId member, String collectionId) {
     return List.of();

@@ -258,6 +258,11 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   }
 
   @Override
+  public Set<String> hubsGoneSince(long seq) {
+    return views.rules().members().hubsGoneSince(seq);
+  }
+
+  @Override
   public String self() {
     return host.id().toString();
   }
