@@ -2,6 +2,7 @@ package io.defradb.replication.gate.digest;
 
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.DocumentHeads;
 import java.util.Comparator;
 import java.util.List;
 
@@ -25,6 +26,12 @@ public record ChainHeads(DocId docId, List<Cid> heads) {
 
   public boolean isCollection() {
     return docId.equals(COLLECTION);
+  }
+
+  /** Returns the request that fetches these heads. */
+  public DocumentHeads request() {
+    return new DocumentHeads(
+        isCollection() ? "" : docId.text(), heads.stream().map(Cid::toString).toList(), List.of());
   }
 
   /** Rounds a DocID down to its first 32 bits, so that a position does not name a document. */

@@ -2,9 +2,7 @@ package io.defradb.replication.job.check;
 
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Cid;
 import io.defradb.replication.CheckOptions.Mode;
-import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.gate.check.Transit;
 import io.defradb.replication.gate.digest.ChainHeads;
@@ -82,7 +80,7 @@ final class Repair {
     if (fetched.isEmpty()) {
       return CompletableFuture.completedFuture(true);
     }
-    return CompletableFuture.completedFuture(fetched.stream().map(Repair::request).toList())
+    return CompletableFuture.completedFuture(fetched.stream().map(ChainHeads::request).toList())
         .thenComposeAsync(
             documents -> context.fetcher().fetch(peer, collection, documents),
             context.gate().workers())
@@ -95,13 +93,6 @@ final class Repair {
               }
               return true;
             });
-  }
-
-  private static DocumentHeads request(ChainHeads chain) {
-    return new DocumentHeads(
-        chain.isCollection() ? "" : chain.docId().text(),
-        chain.heads().stream().map(Cid::toString).toList(),
-        List.of());
   }
 
   private static String describe(FetchedDocument result) {

@@ -5,8 +5,6 @@ import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Cid;
-import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.digest.ChainHeads;
@@ -66,19 +64,12 @@ public final class IncomingDocuments {
     }
     onReceiving.run();
     return fetcher
-        .fetch(peer, collection, missing.stream().map(IncomingDocuments::request).toList())
+        .fetch(peer, collection, missing.stream().map(ChainHeads::request).toList())
         .thenApply(
             results -> {
               addFailures(collection, missing, results);
               return true;
             });
-  }
-
-  private static DocumentHeads request(ChainHeads chain) {
-    return new DocumentHeads(
-        chain.isCollection() ? "" : chain.docId().text(),
-        chain.heads().stream().map(Cid::toString).toList(),
-        List.of());
   }
 
   private void addFailures(
