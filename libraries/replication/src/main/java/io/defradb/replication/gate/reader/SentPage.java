@@ -14,6 +14,7 @@ import io.defradb.replication.LogPosition;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.Inheritance;
 import io.defradb.replication.gate.PeerView;
+import io.defradb.replication.gate.reader.SentRequest.Selection;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,20 +54,19 @@ public record SentPage(
   /**
    * Reads the commits that a peer has sent or signed, without the documents that may not be named
    * to it.
-   *
-   * @param positions none for the end of the log, or the beginning of the page and optionally its
-   *     end. A third one is the newest that the peer has in any log. It has lost nothing older, so
-   *     only later commits are listed for their signature. With a fourth one, only inherited
-   *     commits are listed
    */
-  public static SentPage read(PeerView view, List<Bytes> positions) {
+  public static SentPage read(PeerView view, SentRequest request) {
+    Selection selection = request.selection();
     LogReader log = view.transaction().log();
-    long last = positions.isEmpty() ? log.newestSeq() : LogPosition.seq(positions.get(0), log);
-    long limit = positions.size() < 2 ? 0 : LogPosition.seq(positions.get(1), log);
+    long last =
+        selection == Selection.NONE ? log.newestSeq() : LogPosition.seq(request.after(), log);
+    long limit = LogPosition.seq(request.end(), log);
     long newest = limit == 0 ? log.newestSeq() : limit;
     long end = Math.min(newest, last + ENTRIES_MAX);
     Instant signedFrom =
-        positions.size() != 3 ? Instant.MAX : LogPosition.time(positions.get(2)).minus(CLOCK_SKEW);
+        selection == Selection.SENT_OR_SIGNED
+            ? LogPosition.time(request.newest()).minus(CLOCK_SKEW)
+            : Instant.MAX;
     var inheritance = new Inheritance(view);
     Map<Cid, LogEntry> sent = new LinkedHashMap<>();
     try (LogReader.Entries entries = log.after(last)) {
@@ -75,7 +75,7 @@ public record SentPage(
           entry = entries.next()) {
         last = entry.seq();
         if (entry.cid() != null
-            && ((positions.size() < 4 && view.hasDelivered(entry))
+            && ((selection != Selection.INHERITED && view.hasDelivered(entry))
                 || inheritance.lists(entry)
                 || (entry.origin() instanceof Origin.Remote
                     && entry.time().isAfter(signedFrom)
