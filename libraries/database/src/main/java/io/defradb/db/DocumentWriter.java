@@ -38,6 +38,14 @@ public interface DocumentWriter {
    */
   DocId create(CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption);
 
+  /**
+   * Creates the document of a declared key like {@link #create}, without encryption.
+   *
+   * @param increments amounts to add to counters; they count even if another node adds the same
+   */
+  DocId createCounting(
+      CollectionVersion collection, Map<String, Value> given, Map<String, Value> increments);
+
   /** Creates a document with exactly these values and the defaults, under a DocID of the caller. */
   void createWithId(
       CollectionVersion collection,

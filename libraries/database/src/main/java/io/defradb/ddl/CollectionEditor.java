@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
+import io.defradb.db.identity.InitialCounters;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.ReservedNames;
@@ -71,9 +72,18 @@ public final class CollectionEditor {
         .map(draft -> catalog.requireByName(draft.name()))
         .filter(CollectionVersion::isBranchable)
         .forEach(added -> transaction.afterCommit(() -> warnOfPermanence(added)));
-    return Stream.concat(types.added().stream(), types.extensions().stream())
-        .map(draft -> catalog.requireByName(draft.name()))
-        .toList();
+    List<CollectionVersion> changed =
+        Stream.concat(types.added().stream(), types.extensions().stream())
+            .map(draft -> catalog.requireByName(draft.name()))
+            .toList();
+    changed.stream()
+        .filter(InitialCounters::areShared)
+        .forEach(it -> transaction.afterCommit(() -> warnOfInitialCounters(it)));
+    return changed;
+  }
+
+  private static void warnOfInitialCounters(CollectionVersion keyed) {
+    LOG.atWarn().addKeyValue("Collection", keyed.name()).log(InitialCounters.WARNING);
   }
 
   private static void warnOfPermanence(CollectionVersion branchable) {

@@ -659,4 +659,10 @@ public final class FakeStore
       out.value(values[index]);
     }
   }
+
+  @Override
+  public DocId createCounting(
+      CollectionVersion collection, Map<String, Value> given, Map<String, Value> increments) {
+    throw new UnsupportedOperationException();
+  }
 }

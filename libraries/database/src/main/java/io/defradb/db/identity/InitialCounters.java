@@ -12,7 +12,18 @@ import java.util.TreeMap;
 
 /** Selects and marks the counter values with which the document of a declared key is created. */
 public final class InitialCounters {
+  /** The warning for a type for which {@link #areShared} is true. */
+  public static final String WARNING =
+      "Equal initial values of counters count once if a key is created twice, as by two nodes or after a restore. To count events, create the document without the counter, and then increment it";
+
   private InitialCounters() {}
+
+  /** Returns whether a type has counters whose equal initial values count once. */
+  public static boolean areShared(CollectionVersion collection) {
+    return collection.identity().hasKey()
+        && collection.policy() == null
+        && collection.fields().stream().anyMatch(field -> field.crdt().isCounter());
+  }
 
   /** Returns the values of counters that are neither null nor zero. */
   public static Map<String, Value> among(CollectionVersion collection, Map<String, Value> values) {

@@ -24,6 +24,13 @@ record RoleCheckedWriter(DocumentWriter writer, CollectionRights rights) impleme
   }
 
   @Override
+  public DocId createCounting(
+      CollectionVersion collection, Map<String, Value> given, Map<String, Value> increments) {
+    rights.requireWrite(collection.name());
+    return writer.createCounting(collection, given, increments);
+  }
+
+  @Override
   public void createWithId(
       CollectionVersion collection,
       DocId docId,

@@ -34,10 +34,14 @@ record KeyedWrites(
     Migrations migrations) {
   /** Creates the document of a declared key, or throws DOCUMENT_EXISTS. */
   DocId create(
-      CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption) {
+      CollectionVersion collection,
+      Map<String, Value> given,
+      Map<String, Value> increments,
+      EncryptionChoice encryption) {
     return upsert(
         collection,
         given,
+        increments,
         encryption,
         stored -> {
           throw new DefraException(
@@ -53,6 +57,7 @@ record KeyedWrites(
   DocId upsert(
       CollectionVersion collection,
       Map<String, Value> given,
+      Map<String, Value> increments,
       EncryptionChoice encryption,
       Function<StoredDocument, Map<String, Value>> changes) {
     Map<String, Value> values = completed(collection, given);
@@ -62,7 +67,7 @@ record KeyedWrites(
       FreeKey free =
           Generations.choose(
               collection, new FreeKey(key, found.generation(), found.docId()), values);
-      createKeyed(collection, free, values, Map.of(), encryption);
+      createKeyed(collection, free, values, increments, encryption);
       return free.docId();
     }
     Map<String, Value> changed = changes.apply(found.live());

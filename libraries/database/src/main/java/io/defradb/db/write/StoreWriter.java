@@ -136,7 +136,7 @@ public final class StoreWriter implements DocumentWriter {
   public DocId create(
       CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption) {
     if (collection.identity().hasKey()) {
-      return keyed.create(collection, given, encryption);
+      return keyed.create(collection, given, Map.of(), encryption);
     }
     Map<String, FieldInput.Written> fields =
         FieldInput.resolve(collection, withGenerated(collection, given), true);
@@ -151,6 +151,12 @@ public final class StoreWriter implements DocumentWriter {
         encryption,
         false);
     return docId;
+  }
+
+  @Override
+  public DocId createCounting(
+      CollectionVersion collection, Map<String, Value> given, Map<String, Value> increments) {
+    return keyed.create(collection, given, increments, EncryptionChoice.NONE);
   }
 
   @Override
@@ -175,7 +181,7 @@ public final class StoreWriter implements DocumentWriter {
       Map<String, Value> given,
       EncryptionChoice encryption,
       Function<StoredDocument, Map<String, Value>> changes) {
-    return keyed.upsert(collection, given, encryption, changes);
+    return keyed.upsert(collection, given, Map.of(), encryption, changes);
   }
 
   @Override

@@ -43,13 +43,19 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.event.EventBus;
+import io.defradb.graphql.GraphqlParser;
+import io.defradb.graphql.execution.GraphqlExecutor;
+import io.defradb.graphql.execution.GraphqlRequest;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.query.operator.QueryLimits;
+import io.defradb.query.plan.ViewQueries;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.SchemaFieldKind;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.memory.MemoryStore;
+import io.defradb.v019.Dialect;
 import io.defradb.v019.policy.PolicyText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -187,6 +193,18 @@ public final class Replica {
     try (Transaction transaction = database.begin(false)) {
       CollectionVersion version = version(transaction, collection);
       transaction.writer(principal).update(version, docId, parse(version, json));
+      transaction.commit();
+    }
+  }
+
+  /** Runs a GraphQL mutation. */
+  public void execute(String mutation) {
+    var executor =
+        new GraphqlExecutor(
+            new GraphqlParser(), Dialect.newRequestRunner(QueryLimits.DEFAULT, ViewQueries.NONE));
+    try (Transaction transaction = database.begin(false)) {
+      var request = new GraphqlRequest(mutation, "", Map.of());
+      executor.run(request, transaction, Principal.ANONYMOUS, Runnable::run, new JsonWriter());
       transaction.commit();
     }
   }

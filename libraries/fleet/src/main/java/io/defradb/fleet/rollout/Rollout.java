@@ -5,6 +5,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.identity.InitialCounters;
 import io.defradb.ddl.SchemaImport;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.engine.EngineSettings;
@@ -35,6 +36,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -94,7 +96,7 @@ public record Rollout(Database database, boolean movesDocuments) {
     var retention =
         new RetentionChanges(current == null ? List.of() : current.layout().retention());
     Layout layout = retention.withDefaults(file.layout());
-    List<String> warnings = RetentionChanges.warnings(layout);
+    List<String> warnings = new ArrayList<>(RetentionChanges.warnings(layout));
     Definitions before = current == null ? Definitions.NONE : current.definitions();
     try (Transaction transaction = database.begin(false)) {
       Catalog catalog = transaction.catalog();
@@ -109,6 +111,9 @@ public record Rollout(Database database, boolean movesDocuments) {
               file.views(),
               PolicyIds.lastNumber(before, policies));
       retention.requireNoNewKey(before, after);
+      sharingCounters(after)
+          .filter(type -> sharingCounters(before).noneMatch(type::equals))
+          .forEach(type -> warnings.add(type + ": " + InitialCounters.WARNING + "."));
       List<String> steps = new ArrayList<>();
       if (current == null) {
         steps.add(
@@ -129,6 +134,12 @@ public record Rollout(Database database, boolean movesDocuments) {
       steps.addAll(install(database, transaction, next, caller).notes());
       return new Prepared(new Plan(name, number, steps, List.of(), warnings), next);
     }
+  }
+
+  private static Stream<String> sharingCounters(Definitions definitions) {
+    return definitions.active().stream()
+        .filter(InitialCounters::areShared)
+        .map(CollectionVersion::name);
   }
 
   /**

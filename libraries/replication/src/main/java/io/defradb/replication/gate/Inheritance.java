@@ -113,7 +113,7 @@ public final class Inheritance {
    * Returns whether a commit has only the key or the initial counters of a document. Such commits
    * are equal on every node that creates it, so they have no signer.
    */
-  static boolean isShared(CollectionVersion collection, LogEntry entry) {
+  public static boolean isShared(CollectionVersion collection, LogEntry entry) {
     return entry.signer() == null
         && (entry.height() == 1
             || (entry.height() == 2

@@ -9,8 +9,10 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnappliedField;
 import io.defradb.db.account.OwnCommits;
+import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -19,6 +21,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.objects.mapping.TypeText;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.gate.Inheritance;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,8 +226,18 @@ public record CommitProblems(
                     + " Fetch the document with `p2p document sync` and write again"));
       }
     }
-    if (isCreatedAgain(cid)) {
-      Cid other = heads.get(heads.get(0).equals(cid) ? 1 : 0);
+    Cid other = heads.get(heads.get(0).equals(cid) ? 1 : 0);
+    List<LogEntry> history = shortHistory(cid);
+    List<String> countedOnce = countedOnce(history);
+    if (!countedOnce.isEmpty()) {
+      problems.add(
+          problem(
+              Cause.EQUAL_DOCUMENT,
+              docId,
+              String.join(",", countedOnce),
+              other,
+              InitialCounters.WARNING));
+    } else if (!history.isEmpty() && history.get(0).op() == LogEntry.Op.UPDATE) {
       problems.add(
           problem(
               Cause.EQUAL_DOCUMENT,
@@ -260,13 +273,40 @@ public record CommitProblems(
         .isPresent();
   }
 
-  /** Returns whether a short history begins with a commit that found its document in place. */
-  private boolean isCreatedAgain(Cid cid) {
+  /** Returns the commits from a creation up to a commit; none if they are many or have branches. */
+  private List<LogEntry> shortHistory(Cid cid) {
+    List<LogEntry> history = new ArrayList<>();
     LogEntry entry = transaction.commits().entry(cid).orElse(null);
-    while (entry != null && entry.height() <= CREATION_DEPTH && entry.heads().size() == 1) {
+    while (entry != null && entry.height() <= CREATION_DEPTH && entry.heads().size() <= 1) {
+      history.add(0, entry);
+      if (entry.heads().isEmpty()) {
+        return history;
+      }
       entry = transaction.commits().entry(entry.heads().get(0)).orElse(null);
     }
-    return entry != null && entry.heads().isEmpty() && entry.op() == LogEntry.Op.UPDATE;
+    return List.of();
+  }
+
+  /**
+   * Returns the counters whose initial values a history shares with an earlier creation. The last
+   * commit of that creation follows the shared commits closely in the log.
+   */
+  private List<String> countedOnce(List<LogEntry> history) {
+    if (history.size() < 3
+        || !InitialCounters.areShared(collection)
+        || !Inheritance.isShared(collection, history.get(0))
+        || !Inheritance.isShared(collection, history.get(1))) {
+      return List.of();
+    }
+    LogEntry own = history.get(2);
+    try (LogReader.Entries later = transaction.log().after(history.get(1).seq())) {
+      return later.stream()
+              .limit(CREATION_DEPTH)
+              .filter(it -> it.seq() < own.seq() && it.cid() != null && !it.cid().equals(own.cid()))
+              .anyMatch(it -> it.heads().equals(own.heads()))
+          ? history.get(1).fields()
+          : List.of();
+    }
   }
 
   private Problem problem(
