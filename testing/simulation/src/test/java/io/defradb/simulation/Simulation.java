@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * must settle. The seed and the features determine everything.
  */
 final class Simulation {
-  private static final int STEPS = 70;
+  private static final int STEPS = Integer.getInteger("system.steps", 70);
   private static final Duration LOOK = Duration.ofSeconds(5);
 
   private final long seed;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  *
  * <ul>
  *   <li>{@code system.minutes} runs consecutive seeds for that time;
+ *   <li>{@code system.steps} is the number of actions in a run;
  *   <li>{@code system.features} replaces the features of each seed;
  *   <li>{@code system.without} removes some of them;
  *   <li>{@code system.shrink=true} removes the features that a failure does not need;
