@@ -58,6 +58,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   private final MemberAcknowledgements acknowledgements;
   private final StatusView view;
   private final ReportRefresh refresh;
+  private final LateCommits lateCommits;
   private final HubVisits visits;
   private final AtomicBoolean isActive = new AtomicBoolean();
   private final Task updates;
@@ -102,6 +103,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     view = new StatusView(membership, hello, rootKey, reporter, links);
     acknowledgements = new MemberAcknowledgements(membership, exchange, links);
     refresh = new ReportRefresh(membership, exchange);
+    lateCommits = new LateCommits(links.database(), membership.registry(), exchange);
     visits = new HubVisits(links.host(), flows, links.scheduler());
     updates =
         links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
@@ -110,6 +112,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     records.onChange(this::recordsChanged);
     exchange.onReportRequest(
         () -> {
+          flows.connectedHub().ifPresent(links::fetchInherited);
           reporter.makeDue();
           queueUpdate();
         });
@@ -226,6 +229,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         .ifPresent(visits::poll);
     asHub.ifPresent(acknowledgements::deliver);
     asHub.ifPresent(refresh::poll);
+    asHub.ifPresent(lateCommits::poll);
     if (!updates.isIdle()) { // a change of the schema can take minutes
       publish();
     }

@@ -229,9 +229,12 @@ class ReplacedDeviceTest {
     awaitPumps(second, "alarm 2");
 
     fleet.network.part(device.name(), hub.name());
+    fleet.run(Duration.ofMinutes(2));
     hub.start();
+    fleet.await("the late commits have arrived", () -> !pumps(second).equals(List.of("alarm 2")));
+    fleet.run(Duration.ofSeconds(20));
 
-    awaitPumps(hub, "alarm 21");
-    awaitPumps(device, "alarm 21");
+    assertThat(pumps(hub)).containsExactly("alarm 21");
+    assertThat(pumps(device)).containsExactly("alarm 21");
   }
 }

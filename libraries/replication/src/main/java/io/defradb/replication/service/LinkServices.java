@@ -163,6 +163,11 @@ public final class LinkServices {
     pushing.recovery.resume(peer.id());
   }
 
+  /** Asks a hub now for further commits of the devices that this node replaces. Does not block. */
+  public void fetchInherited(PeerId hub) {
+    pushing.recovery.resume(hub);
+  }
+
   /** Returns the problems of the pushes to a peer. Reads the store. */
   public List<Problem> pushProblems(PeerId peer) {
     return pushing.status().stream()
