@@ -237,4 +237,11 @@ public final class Registry {
     }
     return new Page(changed, changedHistories, version);
   }
+
+  /** Returns the revoked members that were not devices. */
+  public Stream<PeerId> formerHubs(FleetState state) {
+    return state.revocations().all().stream()
+        .map(revocation -> revocation.value().peer())
+        .filter(peer -> state.isRevoked(peer) && find(peer).isEmpty());
+  }
 }

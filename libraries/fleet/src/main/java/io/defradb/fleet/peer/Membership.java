@@ -104,9 +104,15 @@ public record Membership(
             .isPresent();
   }
 
-  /** Returns the highest number of a description that this hub or one of its devices follows. */
+  /**
+   * Returns the highest number of a description that this hub or one of its devices follows.
+   * Reports count only after a hub was revoked, because this hub gets all other descriptions.
+   */
   public long highestDescriptionNumber(FleetState state) {
     long own = state.descriptionNumber();
+    if (registry.formerHubs(state).findAny().isEmpty()) {
+      return own;
+    }
     return registry.all().stream()
         .map(device -> device.member().peer())
         .filter(peer -> !state.isRevoked(peer))

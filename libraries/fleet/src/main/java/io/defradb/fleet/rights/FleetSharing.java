@@ -171,7 +171,7 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   @Override
   public Set<String> hubsGoneSince(long seq) {
     return records.state().filter(FleetState::isHub).stream()
-        .flatMap(state -> PossibleHolders.formerHubs(state, registry))
+        .flatMap(registry::formerHubs)
         .filter(hub -> histories.leftSeq(hub) >= seq)
         .map(PeerId::toString)
         .collect(Collectors.toSet());

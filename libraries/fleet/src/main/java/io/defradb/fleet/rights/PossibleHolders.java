@@ -43,13 +43,7 @@ final class PossibleHolders {
     this.recorder = recorder;
     this.past = past;
     this.traces = past.traces();
-    formerHubs(state, registry).forEach(peer -> formerHubs.add(peer.toString()));
-  }
-
-  static Stream<PeerId> formerHubs(FleetState state, Registry registry) {
-    return state.revocations().all().stream()
-        .map(revocation -> revocation.value().peer())
-        .filter(peer -> state.isRevoked(peer) && registry.find(peer).isEmpty());
+    registry.formerHubs(state).forEach(peer -> formerHubs.add(peer.toString()));
   }
 
   /** Returns their peer IDs. A member that has moved takes the documents to its other groups. */

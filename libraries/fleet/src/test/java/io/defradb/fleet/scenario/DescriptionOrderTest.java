@@ -1,5 +1,7 @@
 package io.defradb.fleet.scenario;
 
+import io.defradb.fleet.state.FleetStore;
+import io.defradb.fleet.hub.Registry;
 import static io.defradb.fleet.testing.SimulatedFleet.apply;
 import static io.defradb.fleet.testing.SimulatedFleet.find;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -214,5 +216,24 @@ class DescriptionOrderTest {
     assertThat(apply(hub, file("unit: String note: String", "")).number()).isEqualTo(4);
     fleet.awaitState(hub, "pump", MemberStatus.State.OK);
     assertThat(report(pump).description()).isEqualTo(4);
+  }
+
+  @Test
+  void givenAReportOfADescriptionThatNoHubHasSigned_thenTheNextNumberIgnoresIt() {
+    SimulatedMember pump = fleet.join("pump", "", Map.of());
+    pump.kill();
+    fleet.run(Duration.ofMinutes(1));
+    var registry = new Registry(new FleetStore(hub.replica().database()));
+    registry.recordContact(
+        pump.id(),
+        "hub-a",
+        find(hub, "hub-a").orElseThrow().lastContact(),
+        new MemberReport("", 900, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(), List.of()));
+    registry.save();
+    hub.kill();
+    hub.start();
+    assertThat(find(hub, "pump").orElseThrow().report().description()).isEqualTo(900);
+
+    assertThat(apply(hub, file("unit: String", PRICES)).number()).isEqualTo(2);
   }
 }
