@@ -1,5 +1,6 @@
 package io.defradb.fleet.check;
 
+import io.defradb.fleet.description.Hub;
 import io.defradb.db.Catalog;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -89,6 +90,13 @@ final class CheckPlan {
         addHubs(hubs.get(i), other);
       }
     }
+    if (state.isHub()) {
+      description.hubs().stream()
+          .map(Hub::name)
+          .filter(name -> state.charter().hubs().stream().noneMatch(it -> it.name().equals(name)))
+          .filter(name -> isSelected(name, Map.of()))
+          .forEach(this::addAbsentHub);
+    }
     active.stream()
         .filter(it -> !state.isHub(id(it)) && isSelected(it.name(), it.labels()))
         .forEach(device -> addDevice(device, state.isHub() ? hubOf(device) : linkedHub));
@@ -148,6 +156,11 @@ final class CheckPlan {
     MemberStatus member = isSecondSelf ? second : first;
     MemberStatus hub = isSecondSelf ? first : second;
     collections.forEach(name -> add(member, new Node(hub.name(), id(hub)), name));
+  }
+
+  private void addAbsentHub(String name) {
+    String detail = "the description lists this hub, but it has not joined or is revoked";
+    collections.forEach(collection -> skip(name, "", collection, Cause.SILENT, detail));
   }
 
   private Optional<PeerId> hubOf(MemberStatus device) {

@@ -56,7 +56,7 @@ class FleetCheckTest {
   private static final String YAML =
       """
       name: plants
-      hubs: [{name: hub-a}, {name: hub-b}]
+      hubs: [{name: hub-a}]
       schema: "type Note { site: String name: String total: Int @crdt(type: pncounter) }"
       """;
 
@@ -66,6 +66,12 @@ class FleetCheckTest {
 
   private void start(String flow, String more) {
     start(YAML + "flows: [{collection: Note, direction: " + flow + "}]\n" + more);
+  }
+
+  private void startWithTwoHubs(String flow, String more) {
+    start(
+        YAML.replace("{name: hub-a}", "{name: hub-a}, {name: hub-b}")
+            + "flows: [{collection: Note, direction: %s}]\n%s".formatted(flow, more));
   }
 
   private void start(String yaml) {
@@ -268,7 +274,7 @@ class FleetCheckTest {
 
   @Test
   void givenWritesOnAllMembers_whenChecksRunMeanwhile_thenNothingDiffers() {
-    start("both" + BY_SITE, "");
+    startWithTwoHubs("both" + BY_SITE, "");
     fleet.network.delay(Duration.ofMillis(5), Duration.ofMillis(80));
     List<SimulatedMember> members =
         List.of(hub, fleet.joinHub("hub-b"), join("one", "north"), join("two", "north"));
@@ -292,7 +298,7 @@ class FleetCheckTest {
 
   @Test
   void givenTwoHubs_thenEachChecksBothHubsAndTheDevicesOfTheOther() {
-    start("up", "");
+    startWithTwoHubs("up", "");
     SimulatedMember other = fleet.joinHub("hub-b");
     List<SimulatedMember> devices =
         IntStream.range(0, 4).mapToObj(i -> join("device-" + i, "north")).toList();
@@ -390,7 +396,7 @@ class FleetCheckTest {
 
   @Test
   void givenEvictedDocumentsThatOnlyTheOtherHubHas_thenTheyAreMissingAndNotLost() {
-    start("up", "retention: [{collection: Note, evictAfter: 5s}]");
+    startWithTwoHubs("up", "retention: [{collection: Note, evictAfter: 5s}]");
     SimulatedMember other = fleet.joinHub("hub-b");
     SimulatedMember north = join("north", "north");
     write(north, "north", 3);
@@ -588,8 +594,24 @@ class FleetCheckTest {
   }
 
   @Test
+  void givenAListedHubThatHasNotJoined_thenOnlyTheCheckOfAnotherMemberIsEqual() {
+    startWithTwoHubs("up", "");
+    SimulatedMember north = join("north", "north");
+    settle();
+
+    FleetCheck all = check();
+
+    assertThat(all.result()).isEqualTo(Result.UNVERIFIED);
+    assertThat(report(all, "hub-b").unverified())
+        .extracting(CheckReport.Unverified::cause)
+        .containsExactly(CheckReport.Unverified.Cause.SILENT);
+    assertEqual(check(hub, new Request(List.of("north"), Map.of(), List.of(), false, 20)));
+    assertEqual(check(north, Request.ALL));
+  }
+
+  @Test
   void givenMembersThatCannotBeChecked_thenTheResultSaysWhy() {
-    start(
+    startWithTwoHubs(
         "up",
         "peers: [{id: "
             + new SimulatedFleet(2, YAML).node("go").id()

@@ -355,7 +355,8 @@ class FleetErasureTest {
     assertThat(hub.replication().warnings())
         .filteredOn(it -> it.cause().equals("erasure_rejected"))
         .hasSize(keepsCommits ? 0 : 1);
-    var check = hub.fleet().check(FleetCheck.Request.ALL).toCompletableFuture();
+    var ofDevice = new FleetCheck.Request(List.of("north"), Map.of(), List.of(), false, 20);
+    var check = hub.fleet().check(ofDevice).toCompletableFuture();
     fleet.await("the check has ended", check::isDone);
     assertThat(check.join().result())
         .isEqualTo(keepsCommits ? FleetCheck.Result.EQUAL : FleetCheck.Result.DIFFERENT);
