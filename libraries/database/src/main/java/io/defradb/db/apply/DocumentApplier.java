@@ -246,10 +246,10 @@ public final class DocumentApplier {
    *     anyway
    */
   public void store(Consumer<DefraException> onViolation) {
+    byte[] prefix = DocumentKey.prefix(target.shortId(collection));
+    target.overlay().noteWrite(ColumnFamilies.INDEX, prefix); // conflict with a concurrent drop
     if (isNew) { // conflict with a concurrent index build
-      target
-          .overlay()
-          .noteWrite(ColumnFamilies.STATE, DocumentKey.prefix(target.shortId(collection)));
+      target.overlay().noteWrite(ColumnFamilies.STATE, prefix);
     }
     target.overlay().put(ColumnFamilies.STATE, key, state.record().encode());
     if (!wasDeleted) {

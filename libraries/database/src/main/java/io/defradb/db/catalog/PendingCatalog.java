@@ -96,8 +96,8 @@ final class PendingCatalog {
     Map<String, Long> removedUpTo = new HashMap<>(state.removedUpTo());
     for (String collectionId : collectionIds) {
       int shortId = shortId(collectionId);
-      // Conflict with concurrent transactions that add documents, which would be lost.
-      overlay.noteRead(ColumnFamilies.STATE, DocumentKey.prefix(shortId));
+      // Conflict with concurrent transactions that change documents, which would be lost uncounted.
+      overlay.noteRead(ColumnFamilies.INDEX, DocumentKey.prefix(shortId));
       for (CollectionVersion version : state.versionsOf(collectionId)) {
         if (version.isActive()) {
           CollectionVersion inactive = version.withActive(false);

@@ -1,5 +1,6 @@
 package io.defradb.fleet.scenario;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -429,6 +430,24 @@ class FleetAccountTest {
           ConflictRetry.OWN.commit(
               north.replica().database(),
               it -> new CollectionEditor().remove(it, Principal.NODE, List.of("Badge"), true));
+        });
+
+    assertThat(entries()).containsExactly("collection_dropped Badge 1");
+  }
+
+  @Test
+  void givenAnEditDuringADrop_whenTheDropIsCommitted_thenTheEditIsLost() {
+    DocId badge = create(north, "Badge", "{'no':'1'}");
+    settle();
+    var isEdited = new AtomicBoolean();
+
+    ConflictRetry.OWN.commit(
+        north.replica().database(),
+        drop -> {
+          new CollectionEditor().remove(drop, Principal.NODE, List.of("Badge"), true);
+          if (!isEdited.getAndSet(true)) {
+            update(north, "Badge", badge, "{'holder':'Ann'}");
+          }
         });
 
     assertThat(entries()).containsExactly("collection_dropped Badge 1");
