@@ -235,7 +235,9 @@ public final class HelloProtocol
                   if (expected.remove(connection) != null) {
                     String reason =
                         "the peer has shown no certificate, and is not listed in `peers`";
-                    count(connection, reason);
+                    if (connection.isOpen()) { // a member ends its dial of a revoked node at once
+                      count(connection, reason);
+                    }
                     verdict.completeExceptionally(Membership.rejection(reason));
                   }
                 });

@@ -147,4 +147,19 @@ class FleetRevocationsTest {
     revoke(device, ann, "colleague", bob);
     fleet.await("Bob no longer reads at the hub", () -> !bobReads(fleet.hub, ann));
   }
+
+  @Test
+  void givenAMemberThatEndsItsDialOfARevokedDevice_thenTheDeviceReportsNoMissingCertificate() {
+    var plants = new SimulatedFleet(1, SiteReadings.YAML);
+    SimulatedMember revoked = plants.join("revoked", "", SiteReadings.NORTH);
+    plants.hub.fleet().revoke("revoked", true, Confirmation.GIVEN);
+    plants.run(Duration.ofMinutes(1));
+    long before = revoked.fleet().status().orElseThrow().rejectedConnections();
+
+    var dial = plants.hub.host().connect(revoked.addresses()).toCompletableFuture();
+    plants.run(Duration.ofSeconds(30));
+
+    assertThat(dial).isCompletedExceptionally();
+    assertThat(revoked.fleet().status().orElseThrow().rejectedConnections()).isEqualTo(before);
+  }
 }
