@@ -28,7 +28,7 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
 
   /**
    * A device that only reads a collection, or has read it earlier, may have the last copy of what a
-   * restored hub has lost.
+   * restored hub has lost. A hub that has missed descriptions cannot tell who has read it.
    */
   @Override
   public boolean onlyReturns(PeerId peer, CollectionVersion collection) {
@@ -41,6 +41,7 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
         && pair.state().listed(pair.peer().peer()).isEmpty()
         && !receives(pair, collection)
         && (pair.access(pair.peer(), collection).readable().isPresent()
+            || directory.hasMissedDescriptions(pair.state())
             || !directory.grantedFilters(pair.peer().peer(), collection.collectionId()).isEmpty());
   }
 

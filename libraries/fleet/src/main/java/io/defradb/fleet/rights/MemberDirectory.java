@@ -106,6 +106,14 @@ public final class MemberDirectory {
         .toList();
   }
 
+  /** On a hub, returns whether descriptions were in force whose grants no hub has recorded. */
+  boolean hasMissedDescriptions(FleetState state) {
+    return registry
+        .history(state.self())
+        .filter(own -> own.recordedUntil() > 0 && !own.isComplete(state.descriptionNumber() - 1))
+        .isPresent();
+  }
+
   /** Returns a device that has shown its certificate since this node's start, even if revoked. */
   Optional<Member> neighbour(PeerId peer) {
     synchronized (neighbours) {

@@ -288,6 +288,44 @@ class RestoredHubTest {
         .containsExactly(AccountEntry.of(Reason.NO_FLOW, READING, 1, List.of(docId)));
   }
 
+  @ParameterizedTest
+  @CsvSource({"up, flow", "up, filter", "down, flow", "down, filter", "both, flow", "both, filter"})
+  void givenAFlowThatBeganAndEndedAfterTheBackup_thenItsDocumentsReturnOrAreWithheld(
+      String direction, String added) {
+    String wide =
+        YAML.substring(0, YAML.indexOf("roles:"))
+            + "flows: [{collection: Reading, direction: %s}]".formatted(direction);
+    String narrow =
+        added.equals("flow")
+            ? withoutFlows(wide)
+            : wide.replace(direction + "}", direction + ", filter: 'site = ${name}'}");
+    var sites = new SimulatedFleet(1, narrow, true);
+    SimulatedMember device = sites.join("pump", "device", Map.of());
+    sites.hub.replica().create(READING, "{\"name\":\"older\"}", EncryptionChoice.NONE);
+    sites.run(Duration.ofSeconds(30));
+    SimulatedDisk.Copy copy = sites.hub.disk().copy();
+    SimulatedFleet.apply(sites.hub, wide);
+    sites.run(Duration.ofSeconds(30));
+    DocId docId = create(direction.equals("up") ? device : sites.hub);
+    sites.run(Duration.ofSeconds(40));
+    SimulatedFleet.apply(sites.hub, narrow);
+    sites.run(Duration.ofSeconds(40));
+    assertThat(readings(sites.hub)).hasSize(2);
+
+    restore(sites.hub, copy);
+    sites.run(Duration.ofMinutes(5));
+
+    if (direction.equals("up")) {
+      Reason reason = added.equals("flow") ? Reason.NO_FLOW : Reason.OUTSIDE_FILTER;
+      assertThat(device.replication().account().entries())
+          .containsExactly(AccountEntry.of(reason, READING, 1, List.of(docId)));
+    } else {
+      assertThat(readings(sites.hub)).hasSize(2);
+      assertThat(check(sites)).containsExactly(FleetCheck.Result.EQUAL);
+      sites.awaitState(sites.hub, "pump", MemberStatus.State.OK);
+    }
+  }
+
   @Test
   void givenACutDocumentOutsideTheFilterOfItsDevice_thenItsSummaryIsRejected() {
     SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "south"));
