@@ -1,6 +1,5 @@
 package io.defradb.fleet.check;
 
-import io.defradb.fleet.description.Hub;
 import io.defradb.db.Catalog;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -11,6 +10,7 @@ import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
+import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.ListedPeer;
 import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.state.FleetState;

@@ -1,7 +1,5 @@
 package io.defradb.fleet.scenario;
 
-import io.defradb.fleet.state.FleetStore;
-import io.defradb.fleet.hub.Registry;
 import static io.defradb.fleet.testing.SimulatedFleet.apply;
 import static io.defradb.fleet.testing.SimulatedFleet.find;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +11,8 @@ import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
+import io.defradb.fleet.hub.Registry;
+import io.defradb.fleet.state.FleetStore;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.replication.testing.SimulatedDisk;
