@@ -194,6 +194,31 @@ class DescriptionOrderTest {
   }
 
   @Test
+  void givenAPushOfATypeThatTheHubLacks_whenItHasTheTypeAndTheCommit_thenItsNoteEnds() {
+    String withAlarms =
+        file("", ", {collection: Alarm, direction: up}")
+            .replace("type Price", "type Alarm { level: Int } type Price");
+    SimulatedMember dead = fleet.joinHub("hub-b");
+    SimulatedMember pump = fleet.join("pump", "", Map.of());
+    hub.kill();
+    apply(dead, withAlarms);
+    fleet.await("the device has it", () -> report(pump).description() == 2);
+    dead.kill();
+    pump.replica().create("Alarm", "{\"level\":1}", EncryptionChoice.NONE);
+    pump.kill();
+    hub.start();
+    hub.fleet().revoke("hub-b", true, Confirmation.GIVEN);
+    pump.start();
+    fleet.await("it is noted", () -> report(hub).notes().toString().contains("missing_collection"));
+
+    apply(hub, withAlarms);
+    fleet.await("it has arrived", () -> hub.replica().state().get("Alarm").size() == 1);
+    fleet.run(Duration.ofSeconds(15));
+
+    assertThat(hub.replication().warnings()).isEmpty();
+  }
+
+  @Test
   void givenADescriptionThatOnlyADeviceGotFromADeadHub_thenTheStatusSaysSoAndTheNextFileWins() {
     SimulatedMember dead = fleet.joinHub("hub-b");
     SimulatedMember pump = fleet.join("pump", "", Map.of());
