@@ -51,7 +51,10 @@ public record Eviction(
     this(state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, Custody.KEPT, false);
   }
 
-  /** The ordinals are stored. */
+  /**
+   * The ordinals are stored. A return in parts is stored as RETURNING with a flag at the marker's
+   * end, because release 1eb69326 rejects a further ordinal.
+   */
   public enum State {
     EVICTED,
     /** Some of the document's log entries wait for a scan of the log. */
@@ -114,31 +117,36 @@ public record Eviction(
   }
 
   byte[] encode() {
+    boolean isInParts = state == State.RETURNING_IN_PARTS;
     var out =
         new ByteSink()
-            .octet(state.ordinal())
+            .octet((isInParts ? State.RETURNING : state).ordinal())
             .cids(heads)
             .cids(ancestors)
             .varint(seq)
             .varint(epochSecond)
             .bool(isPermanent)
             .bool(isDelivered);
-    return (custody == Custody.KEPT && !isCopy ? out : out.octet(custody.ordinal()).bool(isCopy))
-        .toBytes();
+    if (custody != Custody.KEPT || isCopy || isInParts) {
+      out.octet(custody.ordinal()).bool(isCopy);
+    }
+    return (isInParts ? out.bool(true) : out).toBytes();
   }
 
   /** Decodes a stored marker. Throws CORRUPT. */
   public static Eviction decode(byte[] stored) {
     var in = new ByteSource(stored);
-    return new Eviction(
-        in.oneOf(State.values()),
-        in.cids(),
-        in.cids(),
-        in.varint(),
-        in.varint(),
-        in.bool(),
-        in.bool(),
-        in.isAtEnd() ? Custody.KEPT : in.oneOf(Custody.values()),
-        !in.isAtEnd() && in.bool());
+    var marker =
+        new Eviction(
+            in.oneOf(State.values()),
+            in.cids(),
+            in.cids(),
+            in.varint(),
+            in.varint(),
+            in.bool(),
+            in.bool(),
+            in.isAtEnd() ? Custody.KEPT : in.oneOf(Custody.values()),
+            !in.isAtEnd() && in.bool());
+    return !in.isAtEnd() && in.bool() ? marker.withState(State.RETURNING_IN_PARTS) : marker;
   }
 }
