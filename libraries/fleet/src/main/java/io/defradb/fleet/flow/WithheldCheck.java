@@ -11,8 +11,9 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schedule.TaskScope;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -25,14 +26,17 @@ final class WithheldCheck {
   /** The last pushes of the previous flows end within this time. */
   private static final Duration DELAY = Duration.ofSeconds(10);
 
+  /** The first question can overtake a push, so a second one follows after the delay. */
+  private static final int QUESTIONS_MAX = 2;
+
   private final Accounting accounting;
   private final TaskScope scope;
   private final PullClient client;
   private final Runnable onChange;
   private final Task task;
 
-  /** The withheld commits that the hub was asked for since the last request. */
-  private final Set<Cid> asked = new HashSet<>();
+  /** How many checks have found each withheld commit since the last request. */
+  private final Map<Cid, Long> checks = new HashMap<>();
 
   WithheldCheck(Accounting accounting, TaskScope scope, Connection connection, Runnable onChange) {
     this.accounting = accounting;
@@ -44,7 +48,7 @@ final class WithheldCheck {
 
   /** Schedules a check, because the connection is new or the plan may have changed. */
   void request() {
-    asked.clear();
+    checks.clear();
     task.request(DELAY);
   }
 
@@ -55,8 +59,11 @@ final class WithheldCheck {
 
   private Outcome ask() {
     List<Cid> uncertain = accounting.possiblyDelivered(PullRequest.COMMITS_MAX);
-    asked.retainAll(Set.copyOf(uncertain));
-    List<Cid> commits = uncertain.stream().filter(asked::add).toList();
+    checks.keySet().retainAll(Set.copyOf(uncertain));
+    List<Cid> commits =
+        uncertain.stream()
+            .filter(cid -> checks.merge(cid, 1L, Long::sum) <= QUESTIONS_MAX)
+            .toList();
     if (!commits.isEmpty()) {
       scope.after(
           client.check(new PullRequest.Check(Bytes.EMPTY, commits)),
@@ -73,6 +80,6 @@ final class WithheldCheck {
             }
           });
     }
-    return Outcome.DONE;
+    return commits.isEmpty() ? Outcome.DONE : new Outcome.Repeat(DELAY);
   }
 }

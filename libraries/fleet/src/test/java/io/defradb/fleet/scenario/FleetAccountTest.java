@@ -246,6 +246,33 @@ class FleetAccountTest {
     awaitEntries("no_flow Reading 1");
   }
 
+  @Test
+  void givenADeviceThatKeepsWriting_whenAPushEndsSoonAfterAFlowChanges_thenItIsNotWithheld() {
+    String narrowed = YAML.replace(READING_FLOW, "direction: down, filter: site = x");
+    fleet.network.part("hub-a", "north");
+    fleet.network.cut("hub-a", "north");
+    DocId late = create(north, "Reading", "{'site':'north','value':1}");
+    SimulatedFleet.apply(hub, narrowed);
+    fleet.network.join("hub-a", "north");
+    awaitEntries("no_flow Reading 1");
+
+    create(north, "Badge", "{'no':'1'}");
+    fleet.run(Duration.ofSeconds(7));
+    SimulatedFleet.apply(hub, narrowed.replace("site = x", "site = y"));
+    fleet.run(Duration.ofSeconds(7));
+    Cid head =
+        north
+            .replica()
+            .database()
+            .read(it -> it.commits().compositeHeads(late))
+            .orElseThrow()
+            .get(0);
+    hub.replica().merge("Reading", head, north.replica().below(head));
+    settle();
+
+    assertThat(entries()).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void givenAReadingThatARestoredHubHasLost_whenNoFlowSendsItAgain_thenItIsWithheld(
