@@ -190,6 +190,20 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenAnOfflineReadingThatIsMovedOut_whenItIsDeleted_thenTheHubGetsNoLiveDocument() {
+    offline(
+        () -> {
+          DocId reading = create(north, "Reading", "{'site':'north','value':1}");
+          update(north, "Reading", reading, "{'site':'south'}");
+          north.replica().delete("Reading", reading);
+        });
+    settle();
+
+    assertThat(account().pending()).isZero();
+    assertThat(count(hub, "Reading")).isZero();
+  }
+
+  @Test
   void givenADeliveredMoveOutOfTheFilter_whenTheHistoryIsCutAtOnce_thenNothingStaysWithheld() {
     SimulatedFleet.apply(hub, YAML + "retention: [{collection: Reading, keepHistory: 1}]");
     DocId reading = create(north, "Reading", "{'site':'south','value':1}");

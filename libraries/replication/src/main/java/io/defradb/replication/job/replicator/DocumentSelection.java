@@ -109,7 +109,7 @@ final class DocumentSelection {
     boolean wasSentBefore = last == null && filter.wasWhole() && occasion == Occasion.EXISTING;
     if (document.isDeleted() && !filter.isRemoved()) {
       boolean hasEarlierCopy =
-          wasSentBefore || (last == null && isCopyOfFlow(collection, filter, document.docId()));
+          wasSentBefore || (last == null && isCopyOfFlow(collection, filter, document));
       if (hasEarlierCopy) { // the peer may not know of the deletion yet
         entering.add(new SentDocument(collectionId, docId));
       }
@@ -136,14 +136,23 @@ final class DocumentSelection {
 
   /**
    * Returns whether this node has deleted a document of a flow. The peer may have it from another
-   * node, or by a push whose record a power cut or a restore has removed.
+   * node, or by a push whose record a power cut or a restore has removed. A document that this node
+   * has created counts only if it was deleted within the filter, because a hub would otherwise get
+   * it without its deletion.
    */
-  private boolean isCopyOfFlow(CollectionVersion collection, CollectionFilter filter, DocId docId) {
+  private boolean isCopyOfFlow(
+      CollectionVersion collection, CollectionFilter filter, StoredDocument document) {
+    DocId docId = document.docId();
     List<Cid> heads = transaction.commits().compositeHeads(docId).orElse(List.of());
     return recipient.hasLeftFlow(transaction, collection.collectionId(), filter.json(), docId, 0)
         && heads.stream()
             .flatMap(head -> transaction.commits().entry(head).stream())
-            .anyMatch(OwnCommits::isOwn);
+            .anyMatch(OwnCommits::isOwn)
+        && (matcher.matches(transaction, collection, filter, document)
+            || new OwnCommits(transaction.commits())
+                .creation(heads)
+                .filter(OwnCommits::isOwn)
+                .isEmpty());
   }
 
   /**
