@@ -2,10 +2,17 @@ package io.defradb.replication.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.db.ConflictRetry;
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.protocol.push.PushLog;
+import io.defradb.replication.protocol.push.PushLogSender;
+import io.defradb.replication.testing.PeerCalls;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedNode;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +53,32 @@ class ForgettingHubTest extends RetentionNodes {
 
     assertThat(total(hub)).isEqualTo(1_201);
     assertThat(events(hub)).hasSize(1);
+  }
+
+  @Test
+  void givenAReturnThatHasEndedAfterAPart_whenAPeerPushesTheHead_thenTheDocumentIsWhole() {
+    DocId docId = create(edge, "a");
+    increment(edge, docId, 1);
+    Cid part = headAtEdge(docId);
+    String collectionId = edge.replica().collectionId(READING);
+    increment(edge, docId, 2);
+    evictAtHub();
+    hub.retention().set(READING, null);
+    ConflictRetry.OWN.commit(
+        hub.replica().database(),
+        it -> {
+          var markers = it.markers().of(collectionId, docId);
+          markers.put(Objects.requireNonNull(markers.eviction()).withParts(List.of(part)));
+        });
+    hub.replica().merge(READING, part, edge.replica().below(part));
+    assertThat(total(hub)).isOne();
+
+    Cid head = headAtEdge(docId);
+    var log = new PushLog(docId, head, collectionId, edge.id(), edge.replica().raw(head));
+    assertThat(PeerCalls.call(network, edge, hub, PushLogSender.PUSH_LOG, log.encode()))
+        .isPresent();
+
+    assertThat(total(hub)).isEqualTo(3);
   }
 
   @ParameterizedTest
@@ -97,6 +130,14 @@ class ForgettingHubTest extends RetentionNodes {
     increment(other, docId, increments);
     evictAtHub();
     return docId;
+  }
+
+  private Cid headAtEdge(DocId docId) {
+    return edge.replica()
+        .database()
+        .read(it -> it.commits().compositeHeads(docId))
+        .orElseThrow()
+        .get(0);
   }
 
   private void evictAtHub() {

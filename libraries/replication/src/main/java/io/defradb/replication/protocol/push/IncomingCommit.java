@@ -155,12 +155,13 @@ final class IncomingCommit {
         succeed(new CommitProblems(transaction, version).of(docId, commit.cid(), commit.owner()));
         return;
       }
-      Eviction marker = forgotten == null ? null : forgotten.eviction();
+      heads = heads(transaction.commits(), version, commit.docId());
+      // A document that has returned in part shows an old state, so it needs repeated commits.
+      Eviction marker = forgotten == null || !heads.isEmpty() ? null : forgotten.eviction();
       if (!mayBePending && marker != null && marker.contains(commit.cid())) {
         succeed(List.of()); // a repeated commit is delivered, even if a running return fails
         return;
       }
-      heads = heads(transaction.commits(), version, commit.docId());
       isNewUnderPolicy = version.policy() != null && heads.isEmpty();
     }
     CollectionVersion version = Objects.requireNonNull(collection);
