@@ -65,7 +65,15 @@ public record Eviction(
     RETURNING_IN_PARTS
   }
 
+  /** The estimated bytes of a marker that names one commit, with its key. */
+  public static final int UNIT_BYTES = 72;
+
   private static final int ANCESTORS_MAX = 16_384;
+
+  /** Returns the stored size in units of {@link #UNIT_BYTES}. A CID takes half a unit. */
+  public int units() {
+    return 1 + (heads.size() + ancestors.size()) / 2;
+  }
 
   /** Returns whether the evicted history is being fetched or applied again. */
   public boolean isReturning() {

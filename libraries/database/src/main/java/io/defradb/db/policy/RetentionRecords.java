@@ -34,7 +34,7 @@ public final class RetentionRecords {
     EVICTED_DOCUMENTS('E'),
     CUT_COMMITS('C'),
     DROPPED_DOCUMENTS('D'),
-    /** The number of markers that may expire. */
+    /** The number of markers that may expire. A large marker counts several times. */
     EXPIRING_MARKERS('M'),
     /** The time, in epoch seconds, up to which documents were evicted that have no marker. */
     UNMARKED_UNTIL('U'),

@@ -76,8 +76,11 @@ public final class Removal {
     isDigestChanged = true;
   }
 
-  /** Removes a stored document with its history. A marker without heads is not kept. */
-  public void evict(CollectionVersion collection, DocId docId, Eviction marker) {
+  /**
+   * Removes a stored document with its history, and returns the marker with its ancestors. A marker
+   * without heads is not kept.
+   */
+  public Eviction evict(CollectionVersion collection, DocId docId, Eviction marker) {
     DocumentMarkers markers = target.markers().of(collection.collectionId(), docId);
     boolean isCut = markers.cut() != null;
     DocumentRecord record = Objects.requireNonNull(removeState(collection, markers));
@@ -95,6 +98,7 @@ public final class Removal {
     } else if (!marker.heads().isEmpty()) {
       markers.put(kept);
     }
+    return kept;
   }
 
   /**

@@ -6,6 +6,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.apply.SizeLimits;
 import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.marker.Eviction;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
@@ -176,7 +177,7 @@ final class CollectionRetention {
       CollectionVersion collection, CollectionSizes sizes, boolean isCounted) {
     sizes.add(
         collection,
-        -new MarkerExpiry(context, collection).run(policy, isCounted) * Execution.MARKER_BYTES);
+        -new MarkerExpiry(context, collection).run(policy, isCounted) * Eviction.UNIT_BYTES);
   }
 
   /** Accounts for what was removed before this start, or under another policy. */

@@ -22,9 +22,6 @@ import java.util.Optional;
  * since. Not thread-safe.
  */
 final class Execution {
-  /** The estimated bytes of a marker. */
-  static final int MARKER_BYTES = 72;
-
   private static final int FINGERPRINTS_BYTES = 64;
 
   /** The first entry that the pass must examine again before it continues. */
@@ -143,22 +140,23 @@ final class Execution {
       boolean isPermanent =
           tip.height() > 1
               && !selection.policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
-      removal.evict(
-          collection,
-          candidate.docId,
-          new Eviction(
-              Eviction.State.EVICTED,
-              isUnconfirmed ? List.of() : tip.heads(),
-              List.of(),
-              tip.seq(),
-              epochSecond,
-              isPermanent,
-              confirmed.isDelivered(),
-              Eviction.Custody.KEPT,
-              candidate.isCopy));
+      Eviction marker =
+          removal.evict(
+              collection,
+              candidate.docId,
+              new Eviction(
+                  Eviction.State.EVICTED,
+                  isUnconfirmed ? List.of() : tip.heads(),
+                  List.of(),
+                  tip.seq(),
+                  epochSecond,
+                  isPermanent,
+                  confirmed.isDelivered(),
+                  Eviction.Custody.KEPT,
+                  candidate.isCopy));
       evicted.add(candidate.docId);
-      expiringMarkers += isPermanent || isUnconfirmed ? 0 : 1;
-      freedBytes -= isUnconfirmed ? 0 : MARKER_BYTES;
+      expiringMarkers += isPermanent || isUnconfirmed ? 0 : marker.units();
+      freedBytes -= isUnconfirmed ? 0 : (long) marker.units() * Eviction.UNIT_BYTES;
     }
   }
 }

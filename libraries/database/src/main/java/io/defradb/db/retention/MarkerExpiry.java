@@ -14,13 +14,17 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.Snapshot;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/** Deletes the oldest markers of evicted documents, so that their number is bounded. */
+/**
+ * Deletes the oldest markers of evicted documents, so that their size is bounded. All numbers of
+ * markers are {@linkplain Eviction#units units}, so a large marker counts several times.
+ */
 record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
   private static final long MARKERS_MAX = 200_000;
 
@@ -52,9 +56,9 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
         shortId,
         (docId, marker) -> {
           if (canExpire(marker, policy)) {
-            count.incrementAndGet();
-            kept.add(marker.seq());
-            if (kept.size() > max * 3 / 4) {
+            count.addAndGet(marker.units());
+            kept.addAll(Collections.nCopies(marker.units(), marker.seq()));
+            while (kept.size() > max * 3 / 4) {
               kept.remove();
             }
           }
@@ -73,7 +77,7 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
       return isSubscribed ? SUBSCRIBED_FACTOR * MARKERS_MAX : MARKERS_MAX;
     }
     return (isSubscribed ? SUBSCRIBED_FACTOR : 1)
-        * Math.min(MARKERS_MAX, (long) (maxBytes * SIZE_SHARE) / Execution.MARKER_BYTES);
+        * Math.min(MARKERS_MAX, (long) (maxBytes * SIZE_SHARE) / Eviction.UNIT_BYTES);
   }
 
   private static boolean canExpire(Eviction marker, RetentionPolicy policy) {
@@ -106,19 +110,21 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
             removal -> {
               var records = new RetentionRecords(removal.transaction(), collection);
               long until = records.get(Figure.UNMARKED_UNTIL);
+              int deleted = 0;
               for (DocId docId : page) {
                 DocumentMarkers markers =
                     removal.transaction().markers().of(collection.collectionId(), docId);
                 Eviction marker = markers.eviction();
                 if (marker != null && isExpired.test(marker)) {
                   markers.delete(MarkerIndex.EVICTION);
+                  deleted += marker.units();
                   until = Math.max(until, marker.epochSecond());
                   removal.noteDigestChange();
                 }
               }
               records.set(Figure.UNMARKED_UNTIL, until);
               records.set(Figure.EXPIRING_MARKERS, remaining);
-              return page.size();
+              return deleted;
             });
   }
 

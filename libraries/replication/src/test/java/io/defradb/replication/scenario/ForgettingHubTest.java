@@ -3,6 +3,7 @@ package io.defradb.replication.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.ConflictRetry;
+import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.protocol.push.PushLog;
@@ -13,6 +14,7 @@ import io.defradb.replication.testing.SimulatedNode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -79,6 +81,25 @@ class ForgettingHubTest extends RetentionNodes {
         .isPresent();
 
     assertThat(total(hub)).isEqualTo(3);
+  }
+
+  @Test
+  void givenMarkersThatNameManyCommits_whenWriteOnceReleasesThem_thenTheyExpireByTheirSize() {
+    for (int i = 0; i < 60; i++) {
+      increment(edge, create(edge, "r" + i), 31);
+    }
+    evictAtHub();
+    long all = bytes(hub);
+
+    var options = Set.of(RetentionPolicy.Option.ACCEPT_LIMITS, RetentionPolicy.Option.WRITE_ONCE);
+    hub.retention()
+        .set(
+            READING,
+            new RetentionPolicy(null, "", 1_000_000, 0, null, List.of(), 0, "lake", options));
+    run(1);
+
+    assertThat(all).isGreaterThan(70_000);
+    assertThat(bytes(hub)).isBetween(30_000L, 50_000L);
   }
 
   @ParameterizedTest
