@@ -13,11 +13,14 @@ import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes outside a fleet compare what they hold, and heal what one of them has lost. */
 class PeerCheckTest extends RetentionNodes {
@@ -70,6 +73,34 @@ class PeerCheckTest extends RetentionNodes {
     run(90);
 
     assertThat(target.replica().heads()).isEqualTo(heads);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"distant", "repairing", "failed"})
+  void givenSlowChecks_whenTheTargetIsRestoredAfterwards_thenItHealsAtOnce(String kind) {
+    SimulatedNode target = node("target", true);
+    SimulatedDisk.Copy empty = target.disk().copy();
+    pushMatching(target, READING, "{\"name\":{\"_like\":\"a%\"}}");
+    IntStream.range(0, 100).forEach(i -> create(edge, "a" + i));
+    run(60);
+    SimulatedDisk.Copy full = target.disk().copy();
+
+    for (int i = 0; i < 2; i++) {
+      Duration delay = Duration.ofMillis(kind.equals("repairing") ? 500 : 1_500);
+      network.delay(delay, delay);
+      restore(target, kind.equals("distant") ? full : empty);
+      run(22);
+      if (kind.equals("failed")) {
+        network.delay(Duration.ofMinutes(2), Duration.ofMinutes(2));
+      }
+      run(180);
+    }
+    network.delay(Duration.ofMillis(1), Duration.ofMillis(1));
+    run(180);
+    restore(target, empty);
+    run(90);
+
+    assertThat(names(target)).hasSize(100);
   }
 
   @Test

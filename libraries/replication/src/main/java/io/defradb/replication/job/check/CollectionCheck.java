@@ -29,6 +29,7 @@ import io.defradb.replication.job.check.OwnDocuments.Own;
 import io.defradb.replication.protocol.headexchange.DocumentSubset;
 import io.defradb.replication.protocol.headexchange.RangeComparison.HeadDifference;
 import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +74,11 @@ final class CollectionCheck {
   private long documents;
   private long named;
   private boolean hasNewLoss;
+  private boolean hasRepaired;
+  private boolean isFinished;
+
+  /** The time of the comparison, without that of the link and of the named documents. */
+  private long scanNanos;
 
   /** The state that a check reads before it compares. */
   private record Start(@Nullable Cid since, OtherKeepers keepers) {}
@@ -92,9 +99,28 @@ final class CollectionCheck {
     this.tally = new Tally(options.listedMax());
   }
 
-  /** Returns the number of documents that were named to the peer, and not repaired. */
+  /** Returns the number of documents that were named to the peer, and will be named again. */
   long countNamed() {
     return named;
+  }
+
+  /**
+   * Returns for how long both nodes have read their documents. It is zero after a failure or a
+   * repair, because the time was then spent waiting for the link.
+   */
+  Duration scanTime() {
+    return Duration.ofNanos(
+        isFinished && !hasRepaired && !hasUnreturned() ? Math.max(0, scanNanos) : 0);
+  }
+
+  /**
+   * Runs a step, and adds its time to the scan time if {@code sign} is 1, or subtracts it if -1.
+   */
+  private <T> CompletionStage<T> timed(int sign, Supplier<CompletionStage<T>> step) {
+    long start = context.host().loop().nanoTime();
+    return step.get()
+        .whenComplete(
+            (result, failure) -> scanNanos += sign * (context.host().loop().nanoTime() - start));
   }
 
   /** Returns whether the hub lacks changes that this device has received, and does not send. */
@@ -106,14 +132,14 @@ final class CollectionCheck {
   CompletionStage<CheckReport> run() {
     return CheckReader.identity(context.gate().views(), access, id)
         .thenAccept(proven -> identity = proven)
-        .thenCompose(any -> inquire(List.of()))
+        .thenCompose(any -> timed(-1, () -> inquire(List.of()))) // measures a round trip
         .thenAccept(this::notePeer)
         .thenCompose(any -> context.unapplied().request(peer, id, false))
         .thenCompose(problems -> access.readAs(identity, view -> start(view, problems)))
         .thenCompose(
             start ->
                 examine(List.copyOf(used), start.keepers)
-                    .thenCompose(any -> compare(start))
+                    .thenCompose(any -> timed(1, () -> compare(start)))
                     .thenApplyAsync(any -> finish(), context.gate().workers()));
   }
 
@@ -158,7 +184,7 @@ final class CollectionCheck {
   }
 
   /** Examines the documents that the fingerprints of ranges do not prove equal. */
-  private CompletionStage<?> compare(Start start) {
+  private CompletionStage<Void> compare(Start start) {
     boolean isOwnOnly = expected.received().isEmpty();
     return readHeads(HeadSet::countDocuments)
         .thenCompose(
@@ -200,7 +226,8 @@ final class CollectionCheck {
   }
 
   private CompletionStage<Boolean> examineUnused(Stream<DocId> docIds, OtherKeepers keepers) {
-    return examine(docIds.filter(docId -> !used.contains(docId)).toList(), keepers);
+    List<DocId> unused = docIds.filter(docId -> !used.contains(docId)).toList();
+    return timed(-1, () -> examine(unused, keepers));
   }
 
   /** Judges, repairs and counts documents, and returns whether the check continues. */
@@ -210,9 +237,13 @@ final class CollectionCheck {
       return CompletableFuture.completedFuture(!isCutShort);
     }
     int end = Math.min(docIds.size(), context.client().documentsMax(peer));
-    named += end;
     return judge(docIds.subList(0, end))
         .thenCompose(this::repair)
+        .thenApply(
+            left -> {
+              named += end;
+              return left;
+            })
         .thenCompose(keepers::confirm)
         .thenAccept(verdicts -> verdicts.forEach(this::count))
         .thenCompose(any -> examine(docIds.subList(end, docIds.size()), keepers));
@@ -285,7 +316,8 @@ final class CollectionCheck {
             left -> {
               long repaired = repair.finish(left);
               tally.addRepaired(repaired);
-              named -= repaired;
+              hasRepaired |= repaired > 0;
+              named -= repaired + Repair.handedOver(left).size();
               return left.stream().map(repair::explain).toList();
             },
             context.gate().workers());
@@ -314,6 +346,7 @@ final class CollectionCheck {
   }
 
   private CheckReport finish() {
+    isFinished = true;
     unapplied.values().forEach(tally::add);
     if (hasNewLoss) {
       context.auditKeepers().run();

@@ -109,8 +109,7 @@ final class Repair {
    */
   long finish(List<Verdict> left) {
     List<String> unsent =
-        left.stream()
-            .filter(it -> it.canSend() && !isStuck(it) && !isUnsent(it))
+        handedOver(left).stream()
             .map(
                 it ->
                     it.own().named().isCollection() ? collection.collectionId() : it.docId().text())
@@ -125,6 +124,11 @@ final class Repair {
         .filter(it -> it.canSend() || it.canFetch())
         .forEach(it -> repaired.remove(it.docId()));
     return repaired.size();
+  }
+
+  /** Returns the verdicts whose documents {@link #finish} hands to the replicator. */
+  static List<Verdict> handedOver(List<Verdict> left) {
+    return left.stream().filter(it -> it.canSend() && !isStuck(it) && !isUnsent(it)).toList();
   }
 
   /** Adds the reason why a document was not repaired to its verdict. */

@@ -50,7 +50,7 @@ public final class SelfChecks implements ConnectionListener {
   /** More unsent log entries are a backlog. Each makes the peer list a range of documents. */
   private static final int BACKLOG_ENTRIES = 8;
 
-  /** A check may take this long and name this many documents without delaying the next one. */
+  /** A check may scan for this long and name this many documents without delaying the next one. */
   private static final Duration FREE_TIME = Duration.ofSeconds(5);
 
   private static final int FREE_DOCUMENTS = 500;
@@ -77,10 +77,11 @@ public final class SelfChecks implements ConnectionListener {
   /**
    * The plan for a peer, which outlasts its connections.
    *
+   * @param scanTime the time for which the last check has read documents
    * @param burden the additional pause that the last check has earned
    * @param dueNanos the time of the next check on the event loop's clock
    */
-  private record Schedule(Duration burden, long dueNanos) {}
+  private record Schedule(Duration scanTime, Duration burden, long dueNanos) {}
 
   public SelfChecks(CheckContext context, Scheduler scheduler) {
     this.random = new Random(context.host().id().toString().hashCode());
@@ -118,7 +119,7 @@ public final class SelfChecks implements ConnectionListener {
     if (last != null) {
       Duration left = Duration.ofNanos(Math.max(0, last.dueNanos - now()));
       pause = pause.plus(min(left, jitter(last.burden)));
-      schedules.put(peer, new Schedule(last.burden, now() + pause.toNanos()));
+      schedules.put(peer, new Schedule(last.scanTime, last.burden, now() + pause.toNanos()));
     }
     var postponements = new AtomicInteger();
     Task task = scheduler.task("Checking a peer", peer, FAILED, () -> run(peer, postponements));
@@ -200,7 +201,6 @@ public final class SelfChecks implements ConnectionListener {
    * that the hub has not taken back are checked again soon, because their author may return them.
    */
   private CompletionStage<Outcome> runAll(PeerId peer, List<CollectionCheck> checks) {
-    long start = now();
     CompletionStage<Boolean> last = CompletableFuture.completedFuture(true);
     for (CollectionCheck check : checks) {
       last =
@@ -215,14 +215,7 @@ public final class SelfChecks implements ConnectionListener {
                             return false;
                           }));
     }
-    return last.thenApply(
-        isComplete -> {
-          long named = checks.stream().mapToLong(CollectionCheck::countNamed).sum();
-          // A return that fails spends its time waiting for blocks, which burdens no node.
-          boolean hasWaited = checks.stream().anyMatch(CollectionCheck::hasUnreturned);
-          Duration burden = burden(Duration.ofNanos(hasWaited ? 0 : now() - start), named);
-          return isComplete || !burden.isZero() ? plan(peer, burden) : Outcome.RETRY;
-        });
+    return last.thenApply(isComplete -> plan(peer, checks, isComplete));
   }
 
   private static Duration burden(Duration time, long namedDocuments) {
@@ -233,10 +226,18 @@ public final class SelfChecks implements ConnectionListener {
             .plus(PAUSE_PER_DOCUMENT.multipliedBy(Math.max(0, namedDocuments - FREE_DOCUMENTS))));
   }
 
-  private synchronized Outcome plan(PeerId peer, Duration burden) {
+  /** Counts the shorter of the last two scans, because a single slow scan may be a stalled link. */
+  private synchronized Outcome plan(PeerId peer, List<CollectionCheck> checks, boolean isComplete) {
+    Duration scanTime =
+        checks.stream().map(CollectionCheck::scanTime).reduce(Duration.ZERO, Duration::plus);
+    Schedule last = schedules.get(peer);
+    Duration burden =
+        burden(
+            last == null ? Duration.ZERO : min(last.scanTime, scanTime),
+            checks.stream().mapToLong(CollectionCheck::countNamed).sum());
     Duration pause = jitter(PAUSE.plus(burden));
-    schedules.put(peer, new Schedule(burden, now() + pause.toNanos()));
-    return new Outcome.Repeat(pause);
+    schedules.put(peer, new Schedule(scanTime, burden, now() + pause.toNanos()));
+    return isComplete || !burden.isZero() ? new Outcome.Repeat(pause) : Outcome.RETRY;
   }
 
   /** A repair offers heads by the first version of the protocol. */
