@@ -112,6 +112,15 @@ public interface Transaction extends AutoCloseable {
     return List.of();
   }
 
+  /**
+   * Returns those of some documents that lose commits if a peer has erased them: the {@link
+   * #undelivered} ones, and those with {@link DeliveryProgress#unrelayed} commits.
+   */
+  default List<DocId> lostByErasure(
+      CollectionVersion collection, List<DocId> docIds, String peerId) {
+    return List.of();
+  }
+
   /** Returns the lenses that migrate documents. */
   default Lenses lenses() {
     return Lenses.NONE;

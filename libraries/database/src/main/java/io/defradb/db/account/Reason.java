@@ -44,7 +44,7 @@ public enum Reason {
           + " the values. Create the documents again if they are needed."),
   ERASED(
       State.LOST,
-      "The documents were erased before this node had delivered its changes. To use a key again,"
+      "The documents were erased before this node had delivered their changes. To use a key again,"
           + " create its document with a higher generation."),
   DROPPED_UNCONFIRMED(
       State.LOST,

@@ -11,13 +11,15 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
-/** Finds the documents of a collection whose removal would lose commits of this node. */
+/** Finds the documents of a collection whose removal would lose commits. */
 public final class UndeliveredDocuments {
   private static final int LISTED_MAX = 100_000;
 
   private final Transaction snapshot;
   private final CollectionVersion collection;
+  private final DeliveryProgress progress;
   private final Undelivered undelivered;
   private final OwnCommits own;
 
@@ -25,6 +27,7 @@ public final class UndeliveredDocuments {
       Transaction snapshot, CollectionVersion collection, DeliveryProgress progress) {
     this.snapshot = snapshot;
     this.collection = collection;
+    this.progress = progress;
     this.undelivered = progress.undelivered(snapshot, collection);
     this.own = new OwnCommits(snapshot.commits());
   }
@@ -34,6 +37,14 @@ public final class UndeliveredDocuments {
     return undelivered.equals(Undelivered.NONE)
         ? List.of()
         : docIds.stream().filter(this::isUndelivered).toList();
+  }
+
+  /** Returns those of some documents that have undelivered commits, or ones to relay to a peer. */
+  public List<DocId> among(Collection<DocId> docIds, String peerId) {
+    Undelivered unrelayed = progress.unrelayed(snapshot, collection, peerId);
+    return docIds.stream()
+        .filter(docId -> isUndelivered(docId) || has(docId, unrelayed.afterSeq(), unrelayed.test()))
+        .toList();
   }
 
   /** Returns the first {@value #LISTED_MAX} documents that have undelivered commits. */
@@ -61,11 +72,16 @@ public final class UndeliveredDocuments {
   }
 
   private boolean isUndelivered(DocId docId) {
+    return has(
+        docId, undelivered.afterSeq(), it -> OwnCommits.isOwn(it) && undelivered.test().test(it));
+  }
+
+  private boolean has(DocId docId, long afterSeq, Predicate<LogEntry> test) {
     return snapshot
         .commits()
         .tip(collection, docId)
-        .filter(tip -> tip.seq() > undelivered.afterSeq())
-        .filter(tip -> own.hasAny(tip.heads(), undelivered.afterSeq(), undelivered.test()))
+        .filter(tip -> tip.seq() > afterSeq)
+        .flatMap(tip -> own.search(tip.heads(), afterSeq, test))
         .isPresent();
   }
 }

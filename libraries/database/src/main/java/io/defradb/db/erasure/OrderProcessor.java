@@ -125,7 +125,7 @@ public final class OrderProcessor {
     if (stored != null) {
       ErasureOrder order = stored.order();
       reclaimer.erase(
-          order.collectionId(), order.select(stored.accepted()), !stored.signed().isOwn());
+          order.collectionId(), order.select(stored.accepted()), stored.signed().signer());
       writeIfUnchanged(
           id,
           stored,

@@ -82,16 +82,16 @@ public final class Reclaimer {
    * @throws DefraException UNSUPPORTED for a branchable collection or a view
    */
   public void erase(String collectionId, List<DocId> docIds) {
-    erase(collectionId, docIds, false);
+    erase(collectionId, docIds, "");
   }
 
   /**
    * Erases documents, like {@link #erase(String, List)}.
    *
-   * @param isOrderedElsewhere whether another node has chosen them, without knowing this node's
-   *     undelivered changes. These are then recorded as lost
+   * @param issuer the ID of the peer that has chosen them; empty for this node. The changes that
+   *     this node has yet to deliver are recorded as lost, because a peer cannot have known them
    */
-  public void erase(String collectionId, List<DocId> docIds, boolean isOrderedElsewhere) {
+  public void erase(String collectionId, List<DocId> docIds, String issuer) {
     for (int from = 0; from < docIds.size(); from += ERASED_AT_ONCE) {
       List<DocId> some = docIds.subList(from, Math.min(docIds.size(), from + ERASED_AT_ONCE));
       database.remove(
@@ -105,8 +105,8 @@ public final class Reclaimer {
                     reason -> {
                       throw new DefraException(ErrorCode.UNSUPPORTED, reason);
                     });
-            if (isOrderedElsewhere) {
-              recordLoss(removal.transaction(), collectionId, some);
+            if (!issuer.isEmpty()) {
+              recordLoss(removal.transaction(), collectionId, some, issuer);
             }
             some.forEach(docId -> removal.erase(collectionId, docId));
             return true;
@@ -114,7 +114,8 @@ public final class Reclaimer {
     }
   }
 
-  private static void recordLoss(Transaction transaction, String collectionId, List<DocId> docIds) {
+  private static void recordLoss(
+      Transaction transaction, String collectionId, List<DocId> docIds, String issuer) {
     transaction
         .catalog()
         .activeById(collectionId)
@@ -124,7 +125,7 @@ public final class Reclaimer {
                     .add(
                         Reason.ERASED,
                         collection.name(),
-                        transaction.undelivered(collection, docIds)));
+                        transaction.lostByErasure(collection, docIds, issuer)));
   }
 
   /** Returns whether documents are erased, and no file of the store has their values. */

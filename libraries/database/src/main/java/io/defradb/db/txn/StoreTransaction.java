@@ -47,6 +47,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,12 +131,23 @@ final class StoreTransaction implements Transaction {
 
   @Override
   public List<DocId> undelivered(CollectionVersion collection, @Nullable List<DocId> docIds) {
+    return findUndelivered(collection, it -> docIds == null ? it.all() : it.among(docIds));
+  }
+
+  @Override
+  public List<DocId> lostByErasure(
+      CollectionVersion collection, List<DocId> docIds, String peerId) {
+    return findUndelivered(collection, it -> it.among(docIds, peerId));
+  }
+
+  private List<DocId> findUndelivered(
+      CollectionVersion collection, Function<UndeliveredDocuments, List<DocId>> query) {
     try (Transaction snapshot = database.begin(true)) {
       if (snapshot.catalog().activeById(collection.collectionId()).isEmpty()) {
         return List.of();
       }
-      var documents = new UndeliveredDocuments(snapshot, collection, database.deliveryProgress());
-      return docIds == null ? documents.all() : documents.among(docIds);
+      return query.apply(
+          new UndeliveredDocuments(snapshot, collection, database.deliveryProgress()));
     }
   }
 

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.ErasureStatus.State;
 import io.defradb.document.DocId;
@@ -102,6 +104,55 @@ class FleetErasureTest {
         .extracting(ErasureStatus.Node::name)
         .containsExactlyInAnyOrder("this node", "hub-b", "north");
     assertThat(List.of(hub, otherHub, north, south)).allMatch(node -> count(node) == 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAHubThatLacksAnOrder_whenADeviceDeliversTheErasedKeyToIt_thenItReportsTheLoss(
+      boolean isOrderFirst) {
+    SimulatedFleet.apply(
+        hub,
+        YAML.replace("flows:", "  type Badge { no: String @key, holder: String }\nflows:")
+            + "  - {collection: Badge, direction: up}\n");
+    fleet.run(Duration.ofSeconds(20));
+    List.of(otherHub, north).forEach(SimulatedMember::kill);
+    DocId badge = createBadge(hub, "former");
+    hub.erasures().order("Badge", List.of(badge.text()), Principal.NODE, false);
+    SimulatedMember courier = fleet.join("courier", "", Map.of("site", "south"));
+    fleet.await("it has the order", () -> !courier.erasures().list("", 1).isEmpty());
+    List.of(hub, courier).forEach(SimulatedMember::kill);
+    List.of(otherHub, north).forEach(SimulatedMember::start);
+    createBadge(north, "new");
+    fleet.await("it is delivered", () -> north.replication().account().isEmpty());
+
+    (isOrderFirst ? courier : hub).start();
+    fleet.await("it is erased", () -> otherHub.replica().state().get("Badge").isEmpty());
+
+    assertThat(otherHub.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.ERASED, "Badge", 1, List.of(badge)));
+  }
+
+  private static DocId createBadge(SimulatedMember node, String holder) {
+    return node.replica()
+        .create("Badge", "{\"no\":\"7\",\"holder\":\"" + holder + "\"}", EncryptionChoice.NONE);
+  }
+
+  @Test
+  void givenAThirdHubThatIsAway_whenAHubErasesWhatItHasReceived_thenNoHubReportsALoss() {
+    SimulatedFleet.apply(hub, YAML.replace("- name: hub-b", "- name: hub-b\n  - name: hub-c"));
+    SimulatedMember thirdHub = fleet.joinHub("hub-c");
+    fleet.run(Duration.ofSeconds(20));
+    List.of(hub, thirdHub).forEach(SimulatedMember::kill);
+    north.replica().update("Customer", ann, "{\"visits\":1}");
+    fleet.await("it is delivered", () -> north.replication().account().isEmpty());
+    hub.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    erase(hub);
+    fleet.await("it is erased", () -> count(otherHub) == 0);
+
+    assertThat(List.of(hub, otherHub))
+        .allSatisfy(it -> assertThat(it.replication().account().entries()).isEmpty());
   }
 
   @Test

@@ -244,6 +244,11 @@ public final class Accounting implements DeliveryProgress {
     return outbound(snapshot).undelivered(collection);
   }
 
+  @Override
+  public Undelivered unrelayed(Transaction snapshot, CollectionVersion collection, String peerId) {
+    return outbound(snapshot).unrelayed(collection, peerId);
+  }
+
   /** Returns withheld commits that may have been sent by an earlier filter, or before a cut. */
   public synchronized List<Cid> possiblyDelivered(int max) {
     try (Transaction transaction = database.begin(true)) {

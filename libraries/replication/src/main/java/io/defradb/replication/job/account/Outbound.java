@@ -5,6 +5,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.account.DeliveryMarks;
 import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.scope.Scopes;
@@ -149,6 +150,23 @@ final class Outbound {
                   && rule.reason(docId, entry.seq()).filter(this::isFault).isPresent());
         };
     return new Undelivered(DeliveryMarks.read(transaction.local(), id).completeSeq(), test);
+  }
+
+  /** On a hub, returns the commits that devices have delivered to it, and another hub lacks. */
+  Undelivered unrelayed(CollectionVersion collection, String hubId) {
+    List<String> hubs =
+        destinations.peers().stream().map(it -> it.map(PeerId::toString).orElse("")).toList();
+    if (destinations.kind() != Kind.HUB || !hubs.contains(hubId)) {
+      return Undelivered.NONE;
+    }
+    Backlog backlog = backlogs.get(hubs.indexOf(hubId));
+    return new Undelivered(
+        backlog.confirmedSeq(collection.collectionId()),
+        entry ->
+            entry.kind() == LogEntry.Kind.DOCUMENT
+                && entry.origin() instanceof Origin.Remote sender
+                && !hubs.contains(sender.peerId())
+                && backlog.lacks(collection, Objects.requireNonNull(entry.docId()), entry.seq()));
   }
 
   private boolean needsOnePeer() {

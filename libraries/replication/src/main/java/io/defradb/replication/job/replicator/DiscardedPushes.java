@@ -53,8 +53,14 @@ record DiscardedPushes(Database database, PeerId peer, LongPredicate mayRepeatLo
         commits.collectionOf(docId).flatMap(transaction.catalog()::activeById).orElse(null);
     // If the document is gone here too, its merge or erasure has recorded the loss.
     if (collection == null
-        || transaction.documents(Principal.NODE).get(collection, docId, false).isEmpty()
-        || transaction.undelivered(collection, List.of(docId)).isEmpty()) {
+        || transaction.documents(Principal.NODE).get(collection, docId, false).isEmpty()) {
+      return;
+    }
+    List<DocId> lost =
+        problem.isErasure()
+            ? transaction.lostByErasure(collection, List.of(docId), peer.toString())
+            : transaction.undelivered(collection, List.of(docId));
+    if (lost.isEmpty()) {
       return;
     }
     Optional<LogEntry> newCreation =
@@ -73,7 +79,7 @@ record DiscardedPushes(Database database, PeerId peer, LongPredicate mayRepeatLo
     var store = new AccountStore(transaction);
     if (reason != Reason.DELETED_DOCUMENT
         || !store.isShown(Reason.DELETED_ID, collection.name(), docId)) {
-      store.add(reason, collection.name(), List.of(docId));
+      store.add(reason, collection.name(), lost);
     }
   }
 
