@@ -140,11 +140,12 @@ public final class Source implements Feature {
     reader.read(sink(this::apply), Long.MAX_VALUE);
     var after = new Feed.Start.After(reader.lastSeq(), reader.lastTime());
     position = new Position(from.hub, from.feedId, after);
-    if (!after.equals(from.after) || feed.consumers().isEmpty()) {
+    if (!after.equals(from.after)
+        || feed.consumers().stream().noneMatch(it -> it.readSeq() == after.seq())) {
       Map<String, Deliveries.Delivered> ranges = new TreeMap<>();
       collections().forEach(name -> ranges.put(name, new Deliveries.Delivered(0, after.seq(), "")));
       var report = new DeliveryReport(NAME, from.feedId, 1, Set.of(0), ranges);
-      feed.register(CONSUMER, from.feedId, after.seq() + 1, Duration.ofDays(1), report, after);
+      feed.register(CONSUMER, from.feedId, after.seq(), Duration.ofDays(1), report, after);
     }
   }
 
