@@ -35,6 +35,12 @@ public record OwnCommits(CommitReader commits) {
     return search(heads, afterSeq, entry -> isOwn(entry) && test.test(entry)).isPresent();
   }
 
+  /** Returns whether a history has a signer's commit that has arrived after a log position. */
+  public boolean hasReceived(Cid head, long afterSeq, String signer) {
+    return search(List.of(head), afterSeq, it -> !isOwn(it) && signer.equals(it.signer()))
+        .isPresent();
+  }
+
   /** Returns the entry that has created the document of a history, if this node still has it. */
   public Optional<LogEntry> creation(Collection<Cid> heads) {
     return search(heads, 0, entry -> entry.op() == LogEntry.Op.CREATE);

@@ -72,6 +72,7 @@ public final class LinkServices {
     context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
     context.maintain("Looking for lost commits", pushing.recovery::poll);
     context.maintain("Looking for truncated histories", pushing.truncated::poll);
+    context.maintain("Looking for displaced writes", pushing.hubWrites::request);
     context.maintain("Storing the progress of deliveries", accounting::checkpoint);
   }
 

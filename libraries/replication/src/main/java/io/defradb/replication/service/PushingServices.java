@@ -4,6 +4,7 @@ import io.defradb.dag.SignatureCheck;
 import io.defradb.db.Database;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.RetentionPeers;
+import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.PeerStatus;
@@ -14,6 +15,7 @@ import io.defradb.replication.job.replicator.PushTarget;
 import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.job.restore.CommitRecovery;
 import io.defradb.replication.job.restore.CommitReturn;
+import io.defradb.replication.job.restore.HubWrites;
 import io.defradb.replication.job.restore.SignedHeads;
 import io.defradb.replication.job.restore.TruncatedHistories;
 import io.defradb.replication.job.retention.FetchFilter;
@@ -41,6 +43,8 @@ final class PushingServices implements AutoCloseable {
   final Replicators replicators;
   final CommitRecovery recovery;
   final TruncatedHistories truncated;
+  final HubWrites hubWrites;
+  private final EventBus.Subscription logGrowth;
   final ClonedPeers clones;
   private final PeerIdentities identities;
   final ChangeReader changes;
@@ -105,6 +109,15 @@ final class PushingServices implements AutoCloseable {
             commitReturn,
             context.scheduler());
     host.listen(recovery);
+    hubWrites =
+        new HubWrites(
+            database,
+            did,
+            () -> transport.views.rules().members().isHub(host.id()),
+            recovery,
+            receiving.warnings,
+            context.scheduler());
+    logGrowth = context.events().subscribe(advanced -> hubWrites.request());
     changes =
         new ChangeReader(
             host, transport.gate, transport.pacer, context.events(), context.scheduler());
@@ -162,6 +175,7 @@ final class PushingServices implements AutoCloseable {
 
   @Override
   public void close() {
+    logGrowth.close();
     changes.close();
     replicators.close();
     retention.connect(RetentionPeers.NONE);

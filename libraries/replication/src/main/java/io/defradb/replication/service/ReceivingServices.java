@@ -115,6 +115,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             new KeptHistory(returns),
             scheduler,
             warnings,
+            () -> views.rules().flows().hasFlows() && !views.rules().members().isHub(host.id()),
             PushLogReceiver.CIDS_MAX);
     unapplied = new UnappliedDocuments(transport.client);
     sentCommits = new SentCommits(transport.client);

@@ -106,6 +106,7 @@ public final class MemoryNode {
             new NoKeeper(),
             scheduler,
             new Warnings(replica.database(), scheduler, InstantSource.system()),
+            () -> false,
             cidsMax);
     protocols.serve(identities);
     protocols.serve(

@@ -36,7 +36,19 @@ record Convergence(World world, Verdict verdict) {
         && (source == null
             || writes.stream().anyMatch(write -> world.ledger.follows(write, source)))) {
       verdict.fail("a value is outdated", "%s has %s after %s", hub, copy, writes);
+    } else if (!copy.isDeleted() && source != null && hasLostToItself(hub, writes, source)) {
+      verdict.fail("a hub has lost against itself", "%s has %s after %s", hub, copy, writes);
     }
+  }
+
+  /** Returns whether a hub's last write is not shown, although it has met only its own writes. */
+  private boolean hasLostToItself(Member hub, List<Write> writes, Write shown) {
+    Write last = writes.get(writes.size() - 1);
+    return last != shown
+        && last.author() == hub
+        && !hub.hasLostDataSince(last.time())
+        && !mayEvict(hub, last.type())
+        && writes.stream().allMatch(it -> it.author() == hub || world.ledger.follows(last, it));
   }
 
   private void check(Member hub, Copy copy, Member other) {

@@ -196,7 +196,7 @@ public record CommitProblems(
       DocId docId, Cid cid, PeerId sender, List<Cid> heads, List<Problem> problems) {
     Optional<Cid> deletion = heads.stream().filter(this::isDeletion).findFirst();
     if (deletion.isPresent()) {
-      if (!isDeletion(cid)) {
+      if (!isDeletion(cid) && !isReplacedByAuthor(cid, deletion.get())) {
         problems.add(
             problem(
                 Cause.DELETED_DOCUMENT,
@@ -215,7 +215,9 @@ public record CommitProblems(
     for (Conflict conflict :
         transaction.commits().entry(cid).map(LogEntry::conflicts).orElse(List.of())) {
       // The winner of a conflict depends on the values, which the peer may not be allowed to read.
-      if (!conflict.isWon() && !collection.isSecret(conflict.field())) {
+      if (!conflict.isWon()
+          && !collection.isSecret(conflict.field())
+          && !isReplacedByAuthor(cid, conflict.other())) {
         problems.add(
             problem(
                 Cause.LOST_WRITE,
@@ -227,6 +229,9 @@ public record CommitProblems(
       }
     }
     Cid other = heads.get(heads.get(0).equals(cid) ? 1 : 0);
+    if (isReplacedByAuthor(cid, other)) {
+      return;
+    }
     List<LogEntry> history = shortHistory(cid);
     List<String> countedOnce = countedOnce(history);
     if (!countedOnce.isEmpty()) {
@@ -251,6 +256,18 @@ public record CommitProblems(
                       + " document, and their counters are added. Give documents a field that tells"
                       + " them apart"));
     }
+  }
+
+  /**
+   * Returns whether a member of a fleet has lost a commit by a restore, and has made another one
+   * since. The two commits are then no conflict. Outside a fleet, nodes may share a signer.
+   */
+  private boolean isReplacedByAuthor(Cid received, Cid other) {
+    CommitReader commits = transaction.commits();
+    Optional<String> signer = commits.entry(other).filter(OwnCommits::isOwn).map(LogEntry::signer);
+    return signer.isPresent()
+        && signer.equals(commits.entry(received).map(LogEntry::signer))
+        && isInFleet();
   }
 
   /**

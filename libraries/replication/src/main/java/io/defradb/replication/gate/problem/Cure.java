@@ -41,7 +41,9 @@ public record Cure(Kind kind, String subject) {
     UNIQUE,
     /** The rights of a closed document have arrived. */
     OPENED,
-    ERASED
+    ERASED,
+    /** A later write has replaced the concurrent values of the field that is the subject. */
+    REWRITTEN
   }
 
   /** Creates a cure without a subject. */
@@ -49,12 +51,17 @@ public record Cure(Kind kind, String subject) {
     this(kind, "");
   }
 
-  boolean hasHappened(Transaction transaction, String collectionName, DocId docId) {
+  /** Returns whether the warning about a document has ended. */
+  public boolean hasHappened(Transaction transaction, String collectionName, DocId docId) {
     CollectionVersion collection = transaction.catalog().activeByName(collectionName).orElse(null);
     return switch (kind) {
       case NONE -> false;
       case APPLIED -> transaction.merger().isApplied(Cid.fromText(subject));
       case WON -> collection != null && hasWon(transaction.commits(), collection, docId);
+      case REWRITTEN ->
+          transaction.commits().heads(docId).stream()
+              .flatMap(heads -> heads.fields().stream())
+              .anyMatch(field -> field.fieldName().equals(subject) && field.heads().size() == 1);
       case UNIQUE ->
           collection != null && isUnique(transaction.documents(Principal.NODE), collection, docId);
       case OPENED ->

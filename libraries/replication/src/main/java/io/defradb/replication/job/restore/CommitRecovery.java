@@ -149,6 +149,10 @@ public final class CommitRecovery implements ConnectionListener {
     return deletions.mayRepeatLost(seq);
   }
 
+  ReturnedDeletions deletions() {
+    return deletions;
+  }
+
   @Override
   public void identified(Connection connection, Set<String> protocols) {
     resume(connection.remotePeer());

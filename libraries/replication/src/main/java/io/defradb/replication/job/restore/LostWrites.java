@@ -69,11 +69,11 @@ record LostWrites(Database database, String self, Set<String> signers) {
       CommitReader commits = transaction.commits();
       LogEntry tip = commits.entry(returned).orElse(null);
       CommitReader.DocumentHeads heads = commits.heads(docId).orElse(null);
-      if (tip == null || heads == null) {
+      StoredDocument document =
+          transaction.documents(Principal.NODE).get(collection, docId, true).orElse(null);
+      if (tip == null || heads == null || document == null) {
         return;
       }
-      StoredDocument document =
-          transaction.documents(Principal.NODE).get(collection, docId, true).orElseThrow();
       if (document.isDeleted()) {
         if (localHead(heads.composite(), tip, commits)
             .flatMap(commits::entry)

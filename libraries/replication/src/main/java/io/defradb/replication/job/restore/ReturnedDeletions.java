@@ -96,6 +96,11 @@ final class ReturnedDeletions {
         transaction -> sent.stream().anyMatch(it -> isCreatedAgain(transaction, it.cid())))) {
       hasCreatedAgain = true;
     }
+    recordLosses(peer, sent);
+  }
+
+  /** Adds the documents to the account whose new writes a returned deletion follows. */
+  void recordLosses(PeerId peer, List<SentCommit> sent) {
     List<SentCommit> deletions =
         database.read(
             transaction -> sent.stream().filter(it -> followsAllWrites(transaction, it)).toList());

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +53,7 @@ public final class PushLogReceiver {
    *
    * @param keys obtains the keys of encrypted commits
    * @param proof identifies peers that send unsigned commits
+   * @param isDevice whether this node is a device of a fleet
    * @param cidsMax limits the blocks examined at a time, for all commits together
    */
   public PushLogReceiver(
@@ -64,10 +66,11 @@ public final class PushLogReceiver {
       RemovedHistory history,
       Scheduler scheduler,
       Warnings warnings,
+      BooleanSupplier isDevice,
       int cidsMax) {
     this.merges = merges;
     this.exchange = exchange;
-    this.problems = new ReceivedProblems(database, warnings);
+    this.problems = new ReceivedProblems(database, warnings, isDevice);
     var roundRobin = new RetryRoundRobin(merges);
     var peerMerges = new PeerMerges(merges, proof, unauthorized);
     var encrypted = new EncryptedCommits(merges, peerMerges, roundRobin, keys, scheduler);

@@ -4,10 +4,12 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.Database;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.problem.CommitProblems;
@@ -18,6 +20,8 @@ import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,12 +29,18 @@ import org.jspecify.annotations.Nullable;
  * came. Thread-safe.
  */
 final class ReceivedProblems {
+  /** The problems with these causes name the commit that the received one has met. */
+  private static final Set<Cause> CONFLICTS =
+      Set.of(Cause.LOST_WRITE, Cause.DELETED_DOCUMENT, Cause.EQUAL_DOCUMENT);
+
   private final Database database;
   private final Warnings warnings;
+  private final BooleanSupplier isDevice;
   private final ProblemLog log =
       new ProblemLog("A commit from a peer has a problem", System::nanoTime);
 
-  ReceivedProblems(Database database, Warnings warnings) {
+  ReceivedProblems(Database database, Warnings warnings, BooleanSupplier isDevice) {
+    this.isDevice = isDevice;
     this.warnings = warnings;
     this.database = database;
   }
@@ -65,10 +75,22 @@ final class ReceivedProblems {
         it -> it.cause() == Cause.DELETED_DOCUMENT && it.commit().equals(commit.cid().toString()));
     problems.stream()
         .filter(problem -> problem.cause().effect() == Problem.Effect.WARNING)
+        .filter(problem -> !isConflictOfOthers(problem))
         .forEach(problem -> warn(problem, cure(problem)));
     problems.stream()
         .filter(problem -> problem.cause() != Cause.LOST_WRITE)
         .forEach(problem -> log.add(commit.owner(), problem));
+  }
+
+  /** A device leaves a conflict between the commits of other members to them and to the hubs. */
+  private boolean isConflictOfOthers(Problem problem) {
+    return CONFLICTS.contains(problem.cause())
+        && !problem.commit().isEmpty()
+        && isDevice.getAsBoolean()
+        && database
+            .read(transaction -> transaction.commits().entry(Cid.fromText(problem.commit())))
+            .filter(OwnCommits::isOwn)
+            .isEmpty();
   }
 
   /**

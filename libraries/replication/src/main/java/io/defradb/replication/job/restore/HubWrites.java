@@ -1,0 +1,227 @@
+package io.defradb.replication.job.restore;
+
+import io.defradb.db.CommitReader;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.db.account.OwnCommits;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.db.log.Conflict;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.gate.problem.Cure;
+import io.defradb.replication.gate.problem.Warnings;
+import io.defradb.replication.gate.reader.SentCommit;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
+import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Finds the writes of a hub that its lost commits have displaced after a restore. A hub cannot ask
+ * its devices for the commits that it has lost, because they may be offline for months. They return
+ * these commits like any others, so the hub finds them in its log by their signatures, and passes
+ * them to {@link LostWrites} and {@link ReturnedDeletions}. A write that stays displaced gets a
+ * warning. Thread-safe and non-blocking.
+ *
+ * <pre>
+ * 'e' -> the position up to which the log is examined, in the space of replicators
+ * </pre>
+ */
+public final class HubWrites {
+  private static final byte[] KEY = {'e'};
+  private static final Duration DELAY = Duration.ofMillis(250);
+
+  /** Number of entries that one run reads, and after which the position is stored at the latest. */
+  private static final int ENTRIES_MAX = 10_000;
+
+  private final Database database;
+  private final String self;
+  private final BooleanSupplier isHub;
+  private final ReturnedDeletions deletions;
+  private final Warnings warnings;
+  private final Task task;
+  private volatile long position;
+
+  /** The stored position; -1 = none. */
+  private volatile long stored;
+
+  /** Creates the job. {@code self} is this node's DID, or empty if it has none. */
+  public HubWrites(
+      Database database,
+      String self,
+      BooleanSupplier isHub,
+      CommitRecovery recovery,
+      Warnings warnings,
+      Scheduler scheduler) {
+    this.database = database;
+    this.self = self;
+    this.isHub = isHub;
+    this.deletions = recovery.deletions();
+    this.warnings = warnings;
+    this.task = scheduler.task("Looking for displaced writes", Backoff.LOCAL, () -> run().now());
+    try (Transaction transaction = database.begin(true)) {
+      byte[] value = transaction.local().get(Space.REPLICATOR, KEY);
+      long newest = transaction.log().newestSeq();
+      stored = value == null ? -1 : new ByteSource(value).varint();
+      position = value == null ? newest : Math.min(stored, newest);
+    }
+  }
+
+  /** Examines the new entries of a hub's log soon. Call it periodically and when the log grows. */
+  public void request() {
+    if (isHub.getAsBoolean()) {
+      task.request(DELAY);
+    }
+  }
+
+  private Outcome run() {
+    List<Received> found = new ArrayList<>();
+    long last = position;
+    int count = 0;
+    try (Transaction transaction = database.begin(true);
+        LogReader.Entries entries = transaction.log().after(last)) {
+      for (LogEntry entry = entries.next();
+          entry != null && count < ENTRIES_MAX;
+          entry = entries.next()) {
+        last = entry.seq();
+        count++;
+        read(entry, transaction).ifPresent(found::add);
+      }
+    }
+    found.stream().filter(Received::isReturned).forEach(this::examineReturned);
+    found.forEach(this::warnOfDisplaced);
+    position = last;
+    if (!found.isEmpty() || stored < 0 || last - stored >= ENTRIES_MAX) {
+      store(last);
+    }
+    return count < ENTRIES_MAX ? Outcome.DONE : Outcome.AGAIN;
+  }
+
+  /**
+   * A received commit that concerns this node's writes.
+   *
+   * @param isReturned whether this node has signed it
+   * @param displaced the fields in which a write of this node has lost against it, by a restore
+   */
+  private record Received(
+      CollectionVersion collection,
+      DocId docId,
+      Cid cid,
+      String peerId,
+      boolean isReturned,
+      List<String> displaced) {}
+
+  private Optional<Received> read(LogEntry entry, Transaction transaction) {
+    if (entry.kind() != LogEntry.Kind.DOCUMENT
+        || !(entry.origin() instanceof Origin.Remote remote)) {
+      return Optional.empty();
+    }
+    boolean isReturned = self.equals(entry.signer());
+    List<String> displaced =
+        entry.conflicts().stream()
+            .filter(it -> it.isWon() && isLostByRestore(it.other(), entry, transaction.commits()))
+            .map(Conflict::field)
+            .toList();
+    if (!isReturned && displaced.isEmpty()) {
+      return Optional.empty();
+    }
+    return transaction
+        .catalog()
+        .activeById(LoggedCollection.id(transaction, entry))
+        .map(
+            collection ->
+                new Received(
+                    collection,
+                    Objects.requireNonNull(entry.docId()),
+                    Objects.requireNonNull(entry.cid()),
+                    remote.peerId(),
+                    isReturned,
+                    displaced));
+  }
+
+  /**
+   * Returns whether a commit is this node's, and the winner is or follows a returned commit. An
+   * unsigned winner may be a returned commit, too.
+   */
+  private boolean isLostByRestore(Cid loser, LogEntry winner, CommitReader commits) {
+    Cid head = Objects.requireNonNull(winner.cid());
+    return commits
+        .entry(loser)
+        .filter(OwnCommits::isOwn)
+        .filter(
+            own ->
+                winner.signer() == null
+                    || new OwnCommits(commits).hasReceived(head, own.seq(), self))
+        .isPresent();
+  }
+
+  private void examineReturned(Received commit) {
+    CollectionVersion collection = commit.collection;
+    new LostWrites(database, self, Set.of(self))
+        .repeat(collection, commit.docId, commit.cid)
+        .ifPresent(problem -> warn(commit, problem.detail(), Cure.NONE));
+    deletions.recordLosses(
+        PeerId.parse(commit.peerId),
+        List.of(
+            new SentCommit(
+                collection.collectionId(), collection.name(), commit.docId, commit.cid)));
+  }
+
+  /** Omits protected fields, because the winner of a conflict depends on the values. */
+  private void warnOfDisplaced(Received commit) {
+    for (String field : commit.displaced) {
+      var cure = new Cure(Cure.Kind.REWRITTEN, field);
+      if (!commit.collection.isSecret(field)
+          && !database.read(it -> cure.hasHappened(it, commit.collection.name(), commit.docId))) {
+        warn(
+            commit,
+            "a write of this hub did not win against a concurrent commit. Write the value again if"
+                + " it is needed. Field: "
+                + field,
+            cure);
+      }
+    }
+  }
+
+  private void warn(Received commit, String detail, Cure cure) {
+    warnings.add(
+        Cause.LOST_WRITE.label(),
+        commit.collection.name(),
+        commit.docId.text(),
+        detail,
+        Warnings.Lifetime.PASSING,
+        cure);
+  }
+
+  /** Stores the position, unless the disk is full. The next start then reads more entries. */
+  private void store(long seq) {
+    byte[] value = new ByteSink().varint(seq).toBytes();
+    try {
+      ConflictRetry.OWN.commit(database, it -> it.local().put(Space.REPLICATOR, KEY, value));
+      stored = seq;
+    } catch (DefraException failure) {
+      if (failure.code() != ErrorCode.STORAGE_FULL) {
+        throw failure;
+      }
+    }
+  }
+}
