@@ -1,6 +1,7 @@
 package io.defradb.fleet;
 
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.PendingDocuments;
 import io.defradb.replication.Acknowledgements;
 import io.defradb.replication.Warning;
 import java.time.Duration;
@@ -8,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The part of a member's report that says what has not arrived, besides its backlog. All text comes
+ * The part of a member's report that says what has not arrived. All text comes
  * from the member and is not trusted.
  *
  * @param entries its withheld and lost writes
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param behind for how long a device has lacked changes that flow down to it
  * @param hubsBehind the peer IDs of the other hubs for which a change of this hub is overdue
  * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
+ * @param pending its backlog by collection, as far as it was examined and has fitted into the report
  */
 public record MemberAccount(
     List<AccountEntry> entries,
@@ -26,7 +28,8 @@ public record MemberAccount(
     long omittedWarnings,
     Duration behind,
     List<String> hubsBehind,
-    long acknowledgedWithheld) {
+    long acknowledgedWithheld,
+    List<PendingDocuments> pending) {
   /** A change that has waited for longer is overdue. */
   public static final Duration OVERDUE = Duration.ofMinutes(1);
 
@@ -35,6 +38,7 @@ public record MemberAccount(
     entries = List.copyOf(entries);
     warnings = List.copyOf(warnings);
     hubsBehind = List.copyOf(hubsBehind);
+    pending = List.copyOf(pending);
   }
 
   /** Returns whether an age is overdue. It counts whole seconds, as a report does. */
@@ -70,6 +74,7 @@ public record MemberAccount(
         omittedWarnings,
         behind,
         hubsBehind,
-        acknowledgedWithheld);
+        acknowledgedWithheld,
+        pending);
   }
 }

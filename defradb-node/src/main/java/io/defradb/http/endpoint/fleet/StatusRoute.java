@@ -152,6 +152,7 @@ final class StatusRoute {
           new Account(
               report.backlog(),
               report.backlogAge(),
+              account.pending(),
               account.entries(),
               account.acknowledgedWithheld()),
           account.warnings());

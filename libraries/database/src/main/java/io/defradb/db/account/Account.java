@@ -10,16 +10,18 @@ import java.util.List;
  *
  * @param pending the documents with changes that will be delivered without an operator's help
  * @param pendingAge how long the oldest of these changes has waited; zero if none is pending
+ * @param pendingByCollection the pending documents that were examined, which may be only some
  * @param entries the withheld and lost changes that no operator has acknowledged, sorted by
  *     collection and reason
  * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
  */
 public record Account(
-    long pending, Duration pendingAge, List<AccountEntry> entries, long acknowledgedWithheld) {
+    long pending, Duration pendingAge, List<PendingDocuments> pendingByCollection, List<AccountEntry> entries, long acknowledgedWithheld) {
   /** The account of a node that has delivered everything. */
-  public static final Account EMPTY = new Account(0, Duration.ZERO, List.of(), 0);
+  public static final Account EMPTY = new Account(0, Duration.ZERO, List.of(), List.of(), 0);
 
   public Account {
+    pendingByCollection = List.copyOf(pendingByCollection);
     entries =
         entries.stream()
             .sorted(
@@ -39,10 +41,7 @@ public record Account(
   public long unconfirmed() {
     return pending
         + entries.stream()
-            .filter(
-                entry ->
-                    entry.reason().equals(Reason.REJECTED.label())
-                        || entry.reason().equals(Reason.NOT_APPLIED.label()))
+            .filter(AccountEntry::isUnconfirmed)
             .mapToLong(AccountEntry::count)
             .sum();
   }

@@ -71,6 +71,11 @@ public record AccountEntry(
     return new AccountEntry(reason.state(), reason.label(), collection, count, samples);
   }
 
+  /** Returns whether a backlog includes the documents, because their receiver does not show them. */
+  public boolean isUnconfirmed() {
+    return reason.equals(Reason.REJECTED.label()) || reason.equals(Reason.NOT_APPLIED.label());
+  }
+
   /** Returns sentences that say what has happened, and what the operator can do. */
   public String remedy() {
     return Reason.ofLabel(reason)

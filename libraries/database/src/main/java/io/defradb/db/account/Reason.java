@@ -60,7 +60,7 @@ public enum Reason {
           + " needed."),
   REVOKED_BACKLOG(
       State.LOST,
-      "A member was revoked before it had delivered these changes. Only its folder has them: export them there before you delete it."),
+      "A member was revoked, and its last report had these changes as undelivered. Only its folder has them: export them there before you delete it."),
   REPLACED_DEVICE(
       State.LOST,
       "These writes have lost against the history of the device that this one replaces. Write the values again, here or at a hub."),

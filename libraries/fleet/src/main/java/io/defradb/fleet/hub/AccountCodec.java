@@ -1,6 +1,8 @@
 package io.defradb.fleet.hub;
 
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.PendingDocuments;
+import io.defradb.document.DocId;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.replication.Warning;
@@ -13,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class AccountCodec {
   private static final int ENTRIES_MAX = 32;
   private static final int WARNINGS_MAX = 8;
+  private static final int PENDING_MAX = 8;
   private static final int HUBS_MAX = 64;
   private static final int LABEL_LENGTH_MAX = 64;
   private static final int NAME_LENGTH_MAX = 256;
@@ -43,7 +46,15 @@ final class AccountCodec {
             unlessZero(account.omittedWarnings() + Math.max(0, warnings.size() - WARNINGS_MAX)))
         .put("b", unlessZero(account.behind().toSeconds()))
         .put("h", unlessEmpty(account.hubsBehind()))
-        .put("a", unlessZero(account.acknowledgedWithheld()));
+        .put("a", unlessZero(account.acknowledgedWithheld()))
+        .put("p", unlessEmpty(account.pending().stream().limit(PENDING_MAX).map(AccountCodec::encode).toList()));
+  }
+
+  private static Fields encode(PendingDocuments pending) {
+    return new Fields()
+        .put("c", pending.collection())
+        .put("n", pending.count())
+        .put("d", pending.sample().text());
   }
 
   private static Fields encode(AccountEntry entry) {
@@ -76,7 +87,15 @@ final class AccountCodec {
         count(fields, "W") + Math.max(0, warnings.size() - WARNINGS_MAX),
         Duration.ofSeconds(Math.min(count(fields, "b"), Integer.MAX_VALUE)),
         labels(fields, "h", HUBS_MAX),
-        count(fields, "a"));
+        count(fields, "a"),
+        fields.list("p", Fields.class).stream().limit(PENDING_MAX).map(AccountCodec::decodePending).toList());
+  }
+
+  private static PendingDocuments decodePending(Fields fields) {
+    return new PendingDocuments(
+        printable(fields.text("c"), NAME_LENGTH_MAX),
+        count(fields, "n"),
+        new DocId(printable(fields.text("d"), LABEL_LENGTH_MAX)));
   }
 
   private static AccountEntry decodeEntry(Fields fields) {

@@ -3,7 +3,6 @@ package io.defradb.fleet.service;
 import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Confirmation;
@@ -266,13 +265,10 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     member.enrolment.requireRevocable(revoked, keepsCommits);
     List<Stranding> strandings = strandings(state).ofRevocation(revoked);
     confirmation.check(strandings);
-    long documents =
-        strandings.stream().filter(Stranding::isKnown).mapToLong(Stranding::documents).sum();
-    if (documents > 0) { // first, so that a crash cannot conceal the loss
-      ConflictRetry.OWN.commit(
+    if (strandings.stream().anyMatch(it -> it.documents() > 0)) {
+      ConflictRetry.OWN.commit( // first, so that a crash cannot conceal the loss
           member.rollout.database(),
-          transaction ->
-              new AccountStore(transaction).add(Reason.REVOKED_BACKLOG, "", documents, List.of()));
+          transaction -> strandings(state).recordLoss(revoked, new AccountStore(transaction)));
     }
     member.histories.recordRevocation(() -> member.enrolment.revoke(revoked, keepsCommits));
     return strandings;

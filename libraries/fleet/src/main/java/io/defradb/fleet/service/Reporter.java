@@ -152,7 +152,8 @@ final class Reporter {
         0,
         flows.behind().truncatedTo(ChronoUnit.SECONDS),
         hubsBehind.stream().map(PeerId::toString).toList(),
-        status.account().acknowledgedWithheld());
+        status.account().acknowledgedWithheld(),
+        status.account().pendingByCollection());
   }
 
   /** Returns one sentence for each kind of problem, so that no kind crowds out another. */

@@ -1,5 +1,10 @@
 package io.defradb.fleet.service;
 
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.PendingDocuments;
+import io.defradb.db.account.Reason;
+import io.defradb.document.DocId;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.Stranding;
@@ -63,6 +68,38 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
                     ? "After the revocation, other hubs get only what its devices still have."
                     : "After the revocation, it can deliver nothing."));
     return Stream.concat(backlog.stream(), withheld(revoked).stream()).toList();
+  }
+
+  /**
+   * Records as lost what a member's last report has as undelivered. A young backlog counts only for
+   * an offline device: a connected member is delivering it, and a hub's devices send it again.
+   */
+  void recordLoss(Member revoked, AccountStore store) {
+    MemberReport report = report(revoked.peer()).orElse(null);
+    if (report == null) {
+      return;
+    }
+    boolean hasBacklog =
+        Reporter.isStalled(report)
+            || (!state.isHub(revoked.peer())
+                && member.membership.presences(state, revoked.peer()).isEmpty());
+    long unnamed = hasBacklog ? report.backlog() : 0;
+    MemberAccount account = report.account();
+    if (account != null) {
+      for (PendingDocuments part : hasBacklog ? account.pending() : List.<PendingDocuments>of()) {
+        store.add(Reason.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
+        unnamed -= part.count();
+      }
+      for (AccountEntry entry : account.entries()) {
+        if (entry.state() == AccountEntry.State.WITHHELD) {
+          List<DocId> samples = entry.samples().stream().map(DocId::new).toList();
+          store.add(Reason.REVOKED_BACKLOG, entry.collection(), entry.count(), samples);
+          unnamed -= entry.isUnconfirmed() ? entry.count() : 0;
+        }
+      }
+      unnamed = Math.max(0, unnamed) + account.acknowledgedWithheld();
+    }
+    store.add(Reason.REVOKED_BACKLOG, "", unnamed, List.of());
   }
 
   /** Returns the writes that a member withholds, and could still deliver while it is a member. */

@@ -94,7 +94,7 @@ class StrandingTest {
 
   @Test
   void givenAKnownBacklog_whenTheRevocationIsConfirmed_thenTheAccountOfTheHubHasItAsLost() {
-    joinWithBacklog();
+    SimulatedMember pump = joinWithBacklog();
 
     Stranding stranded = hub.fleet().revoke("pump", true, Confirmation.GIVEN).get(0);
 
@@ -102,7 +102,49 @@ class StrandingTest {
     assertThat(hub.replication().account().entries())
         .singleElement()
         .returns(Reason.REVOKED_BACKLOG.label(), AccountEntry::reason)
+        .returns("Reading", AccountEntry::collection)
         .returns(stranded.documents(), AccountEntry::count);
+    assertThat(hub.replication().account().entries().get(0).samples())
+        .isNotEmpty()
+        .allMatch(docId -> has(pump, docId) && !has(hub, docId));
+  }
+
+  private static boolean has(SimulatedMember node, String docId) {
+    return node.replica().state().get("Reading").toString().contains(docId);
+  }
+
+  @Test
+  void givenAnOfflineDeviceWhoseLastBacklogWasYoung_whenRevoked_thenTheHubHasItAsLost() {
+    apply(hub, YAML.replace("direction: both", "direction: both, rate: 1KB/s"));
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    fleet.run(Duration.ofMinutes(1));
+    IntStream.range(0, 400).forEach(value -> write(pump, "north", value));
+    apply(hub, YAML.replace("direction: both", "direction: both, rate: 2KB/s")); // causes a report
+    fleet.await("it has reported", () -> find(hub, "pump").orElseThrow().report().backlog() > 0);
+    pump.kill();
+    fleet.awaitState(hub, "pump", State.SILENT);
+
+    Stranding stranded = hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_KNOWN).get(0);
+
+    assertThat(hub.replication().account().entries())
+        .singleElement()
+        .returns("Reading", AccountEntry::collection)
+        .returns(stranded.documents(), AccountEntry::count);
+  }
+
+  @Test
+  void givenWithheldWrites_whenTheRevocationIsConfirmed_thenTheHubNamesThem() {
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    write(pump, "typo", 1);
+    fleet.awaitState(hub, "pump", State.FAILING);
+
+    hub.fleet().revoke("pump", true, Confirmation.GIVEN);
+
+    assertThat(hub.replication().account().entries())
+        .singleElement()
+        .returns("Reading", AccountEntry::collection)
+        .returns(1L, AccountEntry::count)
+        .returns(pump.replication().account().entries().get(0).samples(), AccountEntry::samples);
   }
 
   @Test

@@ -144,12 +144,13 @@ public final class Operator {
               boolean hasAsked =
                   confirm(
                       it -> warnings.addAll(hub.fleet().revoke(row.peerId(), keepsCommits, it)));
+              boolean hadBacklog = hasAsked || warnings.stream().anyMatch(it -> it.documents() > 0);
               Member.Revocation first = member.revocation;
               member.revocation =
                   first == null
-                      ? new Member.Revocation(world.now(), keepsCommits, hasAsked)
+                      ? new Member.Revocation(world.now(), keepsCommits, hadBacklog)
                       : new Member.Revocation(
-                          first.time(), keepsCommits, hasAsked || first.hadBacklog());
+                          first.time(), keepsCommits, hadBacklog || first.hadBacklog());
               world.trace.note(
                   "%s revokes %s%s", hub, member, keepsCommits ? ", and keeps its commits" : "");
               if (!member.isHub && row.state() != MemberStatus.State.REVOKED) {

@@ -143,7 +143,7 @@ public final class Accounting implements DeliveryProgress {
     Instant oldest = pending.oldest();
     Duration age = oldest == null ? Duration.ZERO : Duration.between(oldest, clock.instant());
     return new Account(
-        pending.documents(), age.isNegative() ? Duration.ZERO : age, entries, acknowledged);
+        pending.documents(), age.isNegative() ? Duration.ZERO : age, pending.byCollection(), entries, acknowledged);
   }
 
   /** Computes the node's entries, with what the peers of {@code receivers} do not accept. */

@@ -75,12 +75,17 @@ final class Outbound {
           .min(Comparator.comparingLong(Backlog.Size::documents))
           .orElse(Backlog.Size.EMPTY);
     }
+    Backlog.Size largest =
+        sizes.stream()
+            .max(Comparator.comparingLong(Backlog.Size::documents))
+            .orElse(Backlog.Size.EMPTY);
     return new Backlog.Size(
-        sizes.stream().mapToLong(Backlog.Size::documents).max().orElse(0),
+        largest.documents(),
         sizes.stream()
             .flatMap(size -> Stream.ofNullable(size.oldest()))
             .min(Instant::compareTo)
-            .orElse(null));
+            .orElse(null),
+        largest.byCollection());
   }
 
   /** Returns whether no change up to a log position is pending. */

@@ -7,6 +7,7 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.account.PendingDocuments;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -28,7 +29,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,10 +55,11 @@ public final class Backlog {
    * of reading it does not grow with the backlog.
    *
    * @param oldest when the oldest change was made, as far as it was examined; {@code null} = none
+   * @param byCollection the documents that were counted, without the estimated ones
    */
-  public record Size(long documents, @Nullable Instant oldest) {
+  public record Size(long documents, @Nullable Instant oldest, List<PendingDocuments> byCollection) {
     /** Has no documents. */
-    public static final Size EMPTY = new Size(0, null);
+    public static final Size EMPTY = new Size(0, null, List.of());
   }
 
   /** A peer that may read everything. {@code scopes} is given if it gets documents that left. */
@@ -193,34 +196,35 @@ public final class Backlog {
 
   /** Returns whether no change up to a log position is pending. */
   public boolean isDone(long lastSeq) {
-    return pending(lastSeq, 1).isEmpty();
+    return pending(lastSeq, 1, (id, docId) -> {}).isEmpty();
   }
 
   /** Returns the unaccepted documents, and at most {@code max} pending ones. */
   public Set<DocId> find(int max) {
-    Set<DocId> found = pending(Long.MAX_VALUE, max);
+    Set<DocId> found = pending(Long.MAX_VALUE, max, (id, docId) -> {});
     found.addAll(unconfirmed.unacceptedDocuments());
     return found;
   }
 
-  private Set<DocId> pending(long lastSeq, int max) {
+  /** Finds pending documents, and passes each to {@code onFound} with its collection's ID. */
+  private Set<DocId> pending(long lastSeq, int max, BiConsumer<String, DocId> onFound) {
     Set<DocId> found = new HashSet<>();
     Set<DocId> unaccepted = unconfirmed.unacceptedDocuments();
-    Predicate<DocId> add =
-        docId -> {
-          if (found.size() < max && !unaccepted.contains(docId)) {
-            found.add(docId);
+    BiPredicate<String, DocId> add =
+        (id, docId) -> {
+          if (found.size() < max && !unaccepted.contains(docId) && found.add(docId)) {
+            onFound.accept(id, docId);
           }
           return found.size() < max;
         };
     state.backfill().forEach((id, last) -> addExisting(id, last, add));
-    if (unconfirmed.failed().allMatch(add)) {
+    if (unconfirmed.failed().allMatch(it -> add.test(it.collection().collectionId(), it.docId()))) {
       addChanged(lastSeq, add);
     }
     return found;
   }
 
-  private void addExisting(String collectionId, String last, Predicate<DocId> add) {
+  private void addExisting(String collectionId, String last, BiPredicate<String, DocId> add) {
     CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
     if (collection != null) {
       transaction
@@ -232,11 +236,11 @@ public final class Backlog {
               (docId, heads) ->
                   docId.text().equals(last)
                       || !selects(docId, Occasion.EXISTING)
-                      || add.test(docId));
+                      || add.test(collectionId, docId));
     }
   }
 
-  private void addChanged(long lastSeq, Predicate<DocId> add) {
+  private void addChanged(long lastSeq, BiPredicate<String, DocId> add) {
     Origin fromPeer = new Origin.Remote(String.valueOf(peer));
     Set<DocId> received = new HashSet<>(); // the peer has them, even if they have ceased to match
     try (LogReader.Entries entries = transaction.log().after(state.cursor())) {
@@ -255,11 +259,11 @@ public final class Backlog {
           if (received.size() < ReplicatorTask.PENDING_MAX) {
             received.add(docId);
           }
-          if (state.isFiltered(id) && selection().selectsReturned(docId) && !add.test(docId)) {
+          if (state.isFiltered(id) && selection().selectsReturned(docId) && !add.test(id, docId)) {
             return;
           }
         } else if (selects(docId, received.contains(docId) ? Occasion.RECEIVED : Occasion.CHANGED)
-            && !add.test(docId)) {
+            && !add.test(id, docId)) {
           return;
         }
       }
@@ -268,9 +272,22 @@ public final class Backlog {
 
   /** Counts the pending documents. */
   public Size size() {
-    Set<DocId> found = pending(Long.MAX_VALUE, COUNTED_MAX);
+    Map<String, List<DocId>> byId = new TreeMap<>();
+    Set<DocId> found =
+        pending(
+            Long.MAX_VALUE,
+            COUNTED_MAX,
+            (id, docId) -> byId.computeIfAbsent(id, any -> new ArrayList<>()).add(docId));
+    List<PendingDocuments> parts = new ArrayList<>();
+    byId.forEach(
+        (id, docIds) ->
+            transaction
+                .catalog()
+                .activeById(id)
+                .map(it -> new PendingDocuments(it.name(), docIds.size(), docIds.get(docIds.size() - 1)))
+                .ifPresent(parts::add));
     if (found.size() < COUNTED_MAX) {
-      return found.isEmpty() ? Size.EMPTY : new Size(found.size(), oldest(found));
+      return found.isEmpty() ? Size.EMPTY : new Size(found.size(), oldest(found), parts);
     }
     long count = transaction.log().newestSeq() - state.cursor() + unconfirmed.failed().count();
     for (Map.Entry<String, String> rest : state.backfill().entrySet()) {
@@ -279,7 +296,7 @@ public final class Backlog {
               .filter(docId -> selects(docId, Occasion.EXISTING))
               .estimate();
     }
-    return new Size(Math.max(COUNTED_MAX, count), oldest(found));
+    return new Size(Math.max(COUNTED_MAX, count), oldest(found), parts);
   }
 
   private @Nullable Instant oldest(Set<DocId> found) {

@@ -39,7 +39,7 @@ final class UnconfirmedDocuments {
    *
    * @param reason {@code null} if its push has failed, and is repeated
    */
-  private record Document(
+  record Document(
       DocId docId, CollectionVersion collection, CommitReader.Tip tip, @Nullable Reason reason) {}
 
   UnconfirmedDocuments(Transaction transaction, @Nullable PeerId peer, ReplicatorState state) {
@@ -55,8 +55,8 @@ final class UnconfirmedDocuments {
             || PeerEntries.REJECTED.contains(transaction.local(), peer, docId.text()));
   }
 
-  Stream<DocId> failed() {
-    return documents().stream().filter(it -> it.reason == null).map(Document::docId);
+  Stream<Document> failed() {
+    return documents().stream().filter(it -> it.reason == null);
   }
 
   Set<DocId> unacceptedDocuments() {

@@ -1,0 +1,11 @@
+package io.defradb.db.account;
+
+import io.defradb.document.DocId;
+
+/**
+ * The documents of one collection whose changes are pending.
+ *
+ * @param collection its name
+ * @param sample the last of them that was found, which is usually among the last to be delivered
+ */
+public record PendingDocuments(String collection, long count, DocId sample) {}
