@@ -113,7 +113,8 @@ class FleetMetricsTest {
   void givenARevokedMemberWithARepeatedLoss_whenScraped_thenOnlyItsAccountHasSeries() {
     AccountEntry loss = AccountEntry.of(Reason.ERASED, "Part", 2, List.of());
     var account =
-        new MemberAccount(List.of(loss, loss), List.of(), 0, 0, Duration.ZERO, List.of(), 0, List.of());
+        new MemberAccount(
+            List.of(loss, loss), List.of(), 0, 0, Duration.ZERO, List.of(), 0, List.of());
 
     assertThat(
             scrape(

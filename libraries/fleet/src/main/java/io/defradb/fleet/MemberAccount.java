@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The part of a member's report that says what has not arrived. All text comes
- * from the member and is not trusted.
+ * The part of a member's report that says what has not arrived. All text comes from the member and
+ * is not trusted.
  *
  * @param entries its withheld and lost writes
  * @param warnings the warnings about documents that it has received
@@ -19,7 +19,8 @@ import java.util.Set;
  * @param behind for how long a device has lacked changes that flow down to it
  * @param hubsBehind the peer IDs of the other hubs for which a change of this hub is overdue
  * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
- * @param pending its backlog by collection, as far as it was examined and has fitted into the report
+ * @param pending its backlog by collection, as far as it was examined and has fitted into the
+ *     report
  */
 public record MemberAccount(
     List<AccountEntry> entries,

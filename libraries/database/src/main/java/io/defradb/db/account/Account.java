@@ -16,7 +16,11 @@ import java.util.List;
  * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
  */
 public record Account(
-    long pending, Duration pendingAge, List<PendingDocuments> pendingByCollection, List<AccountEntry> entries, long acknowledgedWithheld) {
+    long pending,
+    Duration pendingAge,
+    List<PendingDocuments> pendingByCollection,
+    List<AccountEntry> entries,
+    long acknowledgedWithheld) {
   /** The account of a node that has delivered everything. */
   public static final Account EMPTY = new Account(0, Duration.ZERO, List.of(), List.of(), 0);
 
@@ -40,10 +44,7 @@ public record Account(
   /** Returns the pending documents, and those that a receiver rejects or does not show. */
   public long unconfirmed() {
     return pending
-        + entries.stream()
-            .filter(AccountEntry::isUnconfirmed)
-            .mapToLong(AccountEntry::count)
-            .sum();
+        + entries.stream().filter(AccountEntry::isUnconfirmed).mapToLong(AccountEntry::count).sum();
   }
 
   /** Returns whether nothing is pending, withheld or lost. */

@@ -71,9 +71,13 @@ public record AccountEntry(
     return new AccountEntry(reason.state(), reason.label(), collection, count, samples);
   }
 
-  /** Returns whether a backlog includes the documents, because their receiver does not show them. */
+  /**
+   * Returns whether a backlog includes the documents, because their receiver does not show them.
+   */
   public boolean isUnconfirmed() {
-    return reason.equals(Reason.REJECTED.label()) || reason.equals(Reason.NOT_APPLIED.label());
+    return reason.equals(Reason.REJECTED.label())
+        || reason.equals(Reason.NOT_APPLIED.label())
+        || reason.equals(Reason.REVOKED.label());
   }
 
   /** Returns sentences that say what has happened, and what the operator can do. */

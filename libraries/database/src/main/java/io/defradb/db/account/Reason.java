@@ -84,7 +84,12 @@ public enum Reason {
       State.WITHHELD,
       "This device has received changes that its hub lacks, and only a writer can return them,"
           + " because they are unsigned, cut or protected. Start their author or another hub, let"
-          + " this device's role write the documents, or truncate the collection here.");
+          + " this device's role write the documents, or truncate the collection here."),
+  REVOKED(
+      State.WITHHELD,
+      "This member was revoked, so no hub of its fleet accepts its changes. Export the documents"
+          + " before you delete its folder, or move it to another fleet with `fleet invite"
+          + " --from-fleet`.");
 
   private final State state;
   private final String remedy;

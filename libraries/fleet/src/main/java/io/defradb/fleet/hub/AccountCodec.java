@@ -47,7 +47,10 @@ final class AccountCodec {
         .put("b", unlessZero(account.behind().toSeconds()))
         .put("h", unlessEmpty(account.hubsBehind()))
         .put("a", unlessZero(account.acknowledgedWithheld()))
-        .put("p", unlessEmpty(account.pending().stream().limit(PENDING_MAX).map(AccountCodec::encode).toList()));
+        .put(
+            "p",
+            unlessEmpty(
+                account.pending().stream().limit(PENDING_MAX).map(AccountCodec::encode).toList()));
   }
 
   private static Fields encode(PendingDocuments pending) {
@@ -88,7 +91,10 @@ final class AccountCodec {
         Duration.ofSeconds(Math.min(count(fields, "b"), Integer.MAX_VALUE)),
         labels(fields, "h", HUBS_MAX),
         count(fields, "a"),
-        fields.list("p", Fields.class).stream().limit(PENDING_MAX).map(AccountCodec::decodePending).toList());
+        fields.list("p", Fields.class).stream()
+            .limit(PENDING_MAX)
+            .map(AccountCodec::decodePending)
+            .toList());
   }
 
   private static PendingDocuments decodePending(Fields fields) {

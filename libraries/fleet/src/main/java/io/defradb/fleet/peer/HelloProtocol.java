@@ -120,6 +120,12 @@ public final class HelloProtocol
     return Optional.ofNullable(rejection);
   }
 
+  /** Returns whether this member knows that it is revoked, from its records or from a hub. */
+  public boolean isSelfRevoked() {
+    return membership.records().state().filter(state -> state.isRevoked(state.self())).isPresent()
+        || rejection().filter(RejectedException::isRevocation).isPresent();
+  }
+
   /** Returns the number of connections that this node has not admitted. */
   public long countRejected() {
     return rejected.sum();

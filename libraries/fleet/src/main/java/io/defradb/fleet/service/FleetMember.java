@@ -88,6 +88,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     flows = new Flows(links);
     follower = new DescriptionFollower(records, store, links, flows, rollout);
     hello = new HelloProtocol(membership, enrolment, links.random().nextLong());
+    links.accounting().followRevocation(hello::isSelfRevoked);
     exchange = new RecordExchange(membership, links.scheduler());
     displacements = new Displacements(records, store, rollout);
     rejoining = new Rejoining(membership, store, hello, node.identity(), links.scheduler());

@@ -14,7 +14,6 @@ import io.defradb.fleet.hub.Roster;
 import io.defradb.fleet.peer.HelloProtocol;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.Presence;
-import io.defradb.fleet.peer.RejectedException;
 import io.defradb.fleet.signed.Certificate;
 import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
@@ -99,10 +98,7 @@ record StatusView(
             : FlowPlans.preferredHub(
                     state, self, each -> membership.sessions().isConnected(each.peer()))
                 .orElse("");
-    boolean isRevoked =
-        state.isRevoked(state.self())
-            || state.member().isEmpty()
-            || hello.rejection().filter(RejectedException::isRevocation).isPresent();
+    boolean isRevoked = state.member().isEmpty() || hello.isSelfRevoked();
     Signed<Certificate> certificate = state.certificate();
     Health health =
         Health.of(state, !hub.isEmpty(), report, membership.acknowledged(state.self()), delays);

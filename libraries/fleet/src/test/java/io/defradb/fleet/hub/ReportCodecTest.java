@@ -17,7 +17,8 @@ class ReportCodecTest {
       new AccountEntry(AccountEntry.State.LOST, "newer_reason", "Part", 7, List.of("bae-1"), 12);
 
   private static MemberReport report(List<String> problems, List<AccountEntry> entries) {
-    var account = new MemberAccount(entries, List.of(), 0, 0, Duration.ZERO, List.of(), 0, List.of());
+    var account =
+        new MemberAccount(entries, List.of(), 0, 0, Duration.ZERO, List.of(), 0, List.of());
     return new MemberReport(
         "1", 1, "", 0, Duration.ZERO, -1, 0, 0, 0, problems, List.of(), account);
   }

@@ -148,6 +148,30 @@ class StrandingTest {
   }
 
   @Test
+  void givenADeviceThatKnowsOfItsRevocation_thenItsWritesAreWithheldAlsoAfterARestart() {
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    write(pump, "north", 0);
+    fleet.run(Duration.ofSeconds(30));
+    hub.fleet().revoke("pump", true);
+    fleet.awaitState(pump, "pump", State.REVOKED);
+    hub.kill();
+    pump.kill();
+    pump.start();
+
+    write(pump, "north", 1);
+
+    assertThat(pump.replication().account().pending()).isZero();
+    assertThat(pump.replication().account().entries())
+        .singleElement()
+        .returns(AccountEntry.State.WITHHELD, AccountEntry::state)
+        .returns("revoked", AccountEntry::reason)
+        .returns("Reading", AccountEntry::collection)
+        .returns(1L, AccountEntry::count)
+        .matches(entry -> has(pump, entry.samples().get(0)));
+    assertThat(find(pump, "pump").orElseThrow().report().backlog()).isEqualTo(1);
+  }
+
+  @Test
   void givenAConfirmedChangeOfLabels_thenTheBacklogIsWithheldAndArrivesWhenTheChangeIsUndone() {
     SimulatedMember pump = joinWithBacklog();
 

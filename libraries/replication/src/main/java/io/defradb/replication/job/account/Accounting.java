@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -63,6 +64,7 @@ public final class Accounting implements DeliveryProgress {
   private final WithheldWrites withheld = new WithheldWrites();
 
   private volatile Function<Transaction, Optional<Destinations>> source = any -> Optional.empty();
+  private volatile BooleanSupplier isRevoked = () -> false;
 
   public Accounting(Database database, FilterCompiler compiler, InstantSource clock) {
     this.database = database;
@@ -76,6 +78,11 @@ public final class Accounting implements DeliveryProgress {
    */
   public void follow(Function<Transaction, Optional<Destinations>> destinations) {
     source = destinations;
+  }
+
+  /** Lets a fleet say whether this node is revoked. Its backlog is then withheld, not pending. */
+  public void followRevocation(BooleanSupplier condition) {
+    isRevoked = condition;
   }
 
   private Outbound outbound(Transaction transaction) {
@@ -93,9 +100,10 @@ public final class Accounting implements DeliveryProgress {
     return database.read(
         transaction -> {
           Outbound outbound = outbound(transaction);
-          List<DerivedEntry> derived = derive(outbound, outbound);
+          boolean isWithheld = isRevoked.getAsBoolean();
+          List<DerivedEntry> derived = derive(outbound, outbound, isWithheld);
           return account(
-              outbound.pending(),
+              isWithheld ? Backlog.Size.EMPTY : outbound.pending(),
               entries(transaction, derived),
               countAcknowledged(transaction, derived));
         });
@@ -106,13 +114,14 @@ public final class Accounting implements DeliveryProgress {
     Map<String, PeerAccount> accounts = new TreeMap<>();
     try (Transaction transaction = database.begin(true)) {
       Outbound all = outbound(transaction);
+      boolean isWithheld = isRevoked.getAsBoolean();
       for (PeerId peer : PushProgress.peers(transaction)) {
         Outbound one = Outbound.ofReplicators(transaction, List.of(peer), compiler, scopes);
         Backlog backlog = one.backlogs.get(0);
         boolean isPlanned =
             all.destinations.kind() != Destinations.Kind.REPLICATOR
                 && all.destinations.peers().contains(Optional.of(peer));
-        List<DerivedEntry> derived = derive(all, one);
+        List<DerivedEntry> derived = derive(all, one, isWithheld);
         List<AccountEntry> entries =
             entries(transaction, derived).stream()
                 .filter(entry -> isPlanned || concerns(entry, backlog, transaction))
@@ -122,7 +131,10 @@ public final class Accounting implements DeliveryProgress {
         accounts.put(
             peer.toString(),
             new PeerAccount(
-                account(counted.size(), entries, countAcknowledged(transaction, derived)),
+                account(
+                    isWithheld ? Backlog.Size.EMPTY : counted.size(),
+                    entries,
+                    countAcknowledged(transaction, derived)),
                 isPlanned ? List.of() : backlog.leftOut()));
       }
     }
@@ -143,13 +155,24 @@ public final class Accounting implements DeliveryProgress {
     Instant oldest = pending.oldest();
     Duration age = oldest == null ? Duration.ZERO : Duration.between(oldest, clock.instant());
     return new Account(
-        pending.documents(), age.isNegative() ? Duration.ZERO : age, pending.byCollection(), entries, acknowledged);
+        pending.documents(),
+        age.isNegative() ? Duration.ZERO : age,
+        pending.byCollection(),
+        entries,
+        acknowledged);
   }
 
-  /** Computes the node's entries, with what the peers of {@code receivers} do not accept. */
-  private List<DerivedEntry> derive(Outbound outbound, Outbound receivers) {
+  /**
+   * Computes the node's entries, with what the peers of {@code receivers} do not accept.
+   *
+   * @param isWithheld whether the backlog is withheld, because this node is revoked
+   */
+  private List<DerivedEntry> derive(Outbound outbound, Outbound receivers, boolean isWithheld) {
     Transaction transaction = outbound.transaction;
     List<DerivedEntry> derived = new ArrayList<>(withheld.update(transaction, outbound.rules()));
+    if (isWithheld) {
+      derived.addAll(outbound.pendingAsWithheld(Reason.REVOKED));
+    }
     derived.addAll(ReceivedWrites.unapplied(transaction));
     derived.addAll(
         receivers.backlogs.stream()
@@ -199,7 +222,7 @@ public final class Accounting implements DeliveryProgress {
     long seq;
     try (Transaction transaction = database.begin(true)) {
       Outbound outbound = outbound(transaction);
-      derived = derive(outbound, outbound);
+      derived = derive(outbound, outbound, isRevoked.getAsBoolean());
       seq = transaction.log().newestSeq();
     }
     return ConflictRetry.OWN.run(

@@ -3,6 +3,7 @@ package io.defradb.replication.job.account;
 import io.defradb.db.DeliveryProgress.Undelivered;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.DeliveryMarks;
+import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
@@ -86,6 +87,16 @@ final class Outbound {
             .min(Instant::compareTo)
             .orElse(null),
         largest.byCollection());
+  }
+
+  /** Returns the documents of the backlog that counts as entries with a reason. */
+  List<DerivedEntry> pendingAsWithheld(Reason reason) {
+    Comparator<List<DerivedEntry>> bySize =
+        Comparator.comparingLong(entries -> entries.stream().mapToLong(DerivedEntry::count).sum());
+    return backlogs.stream()
+        .map(backlog -> backlog.asWithheld(reason))
+        .min(needsOnePeer() ? bySize : bySize.reversed())
+        .orElse(List.of());
   }
 
   /** Returns whether no change up to a log position is pending. */

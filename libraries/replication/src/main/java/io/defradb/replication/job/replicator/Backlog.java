@@ -8,6 +8,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.account.PendingDocuments;
+import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -57,7 +58,8 @@ public final class Backlog {
    * @param oldest when the oldest change was made, as far as it was examined; {@code null} = none
    * @param byCollection the documents that were counted, without the estimated ones
    */
-  public record Size(long documents, @Nullable Instant oldest, List<PendingDocuments> byCollection) {
+  public record Size(
+      long documents, @Nullable Instant oldest, List<PendingDocuments> byCollection) {
     /** Has no documents. */
     public static final Size EMPTY = new Size(0, null, List.of());
   }
@@ -273,22 +275,25 @@ public final class Backlog {
   /** Counts the pending documents. */
   public Size size() {
     Map<String, List<DocId>> byId = new TreeMap<>();
-    Set<DocId> found =
-        pending(
-            Long.MAX_VALUE,
-            COUNTED_MAX,
-            (id, docId) -> byId.computeIfAbsent(id, any -> new ArrayList<>()).add(docId));
+    Set<DocId> found = count(byId);
     List<PendingDocuments> parts = new ArrayList<>();
     byId.forEach(
         (id, docIds) ->
             transaction
                 .catalog()
                 .activeById(id)
-                .map(it -> new PendingDocuments(it.name(), docIds.size(), docIds.get(docIds.size() - 1)))
+                .map(
+                    it ->
+                        new PendingDocuments(
+                            it.name(), docIds.size(), docIds.get(docIds.size() - 1)))
                 .ifPresent(parts::add));
     if (found.size() < COUNTED_MAX) {
       return found.isEmpty() ? Size.EMPTY : new Size(found.size(), oldest(found), parts);
     }
+    return new Size(estimate(), oldest(found), parts);
+  }
+
+  private long estimate() {
     long count = transaction.log().newestSeq() - state.cursor() + unconfirmed.failed().count();
     for (Map.Entry<String, String> rest : state.backfill().entrySet()) {
       count +=
@@ -296,7 +301,39 @@ public final class Backlog {
               .filter(docId -> selects(docId, Occasion.EXISTING))
               .estimate();
     }
-    return new Size(Math.max(COUNTED_MAX, count), oldest(found), parts);
+    return Math.max(COUNTED_MAX, count);
+  }
+
+  /** Returns the pending documents as entries. An estimated rest has no collection. */
+  public List<DerivedEntry> asWithheld(Reason reason) {
+    List<DerivedEntry> entries = new ArrayList<>();
+    Map<String, List<DocId>> byId = new TreeMap<>();
+    Set<DocId> found = count(byId);
+    for (CollectionVersion collection : transaction.catalog().active()) {
+      List<DocId> docIds = byId.get(collection.collectionId());
+      if (docIds != null) {
+        long lastSeq =
+            docIds.stream()
+                .flatMap(docId -> transaction.commits().tip(collection, docId).stream())
+                .mapToLong(CommitReader.Tip::seq)
+                .max()
+                .orElse(0);
+        entries.add(new DerivedEntry(reason, collection.name(), docIds.size(), docIds, lastSeq));
+      }
+    }
+    long rest = found.size() < COUNTED_MAX ? 0 : estimate() - COUNTED_MAX;
+    if (rest > 0) {
+      entries.add(new DerivedEntry(reason, "", rest, List.of(), 0));
+    }
+    return entries;
+  }
+
+  /** Finds the documents that are counted, and adds them to lists by their collections' IDs. */
+  private Set<DocId> count(Map<String, List<DocId>> byId) {
+    return pending(
+        Long.MAX_VALUE,
+        COUNTED_MAX,
+        (id, docId) -> byId.computeIfAbsent(id, any -> new ArrayList<>()).add(docId));
   }
 
   private @Nullable Instant oldest(Set<DocId> found) {
