@@ -34,6 +34,7 @@ final class PossibleHolders {
   /** The hubs that have left. What they knew about the documents' ways is lost. */
   private final Set<String> formerHubs = new HashSet<>();
 
+  private final boolean hasKey;
   private final Map<String, List<DocumentTrace>> matches = new HashMap<>();
   private long tests;
 
@@ -43,6 +44,12 @@ final class PossibleHolders {
     this.recorder = recorder;
     this.past = past;
     this.traces = past.traces();
+    this.hasKey =
+        past.transaction()
+            .catalog()
+            .activeById(traces.collectionId())
+            .filter(collection -> collection.identity().hasKey())
+            .isPresent();
     registry.formerHubs(state).forEach(peer -> formerHubs.add(peer.toString()));
   }
 
@@ -108,12 +115,14 @@ final class PossibleHolders {
 
   /**
    * Returns whether a document may have existed before a member left. Another hub that had it first
-   * names the member in its receipt, unless that hub has left.
+   * names the member in its receipt, unless that hub has left. Such a hub may also have had a key
+   * that a remaining hub has created again.
    */
   private boolean existedBefore(DocumentTrace document, PeerId member) {
     String sender = document.firstSender();
     boolean mayBeOlder =
-        !sender.isEmpty() && !formerHubs.isEmpty() && !state.isHub(PeerId.parse(sender));
+        !formerHubs.isEmpty()
+            && (hasKey || (!sender.isEmpty() && !state.isHub(PeerId.parse(sender))));
     return mayBeOlder || document.firstSeq() <= recorder.leftSeq(member);
   }
 

@@ -58,6 +58,11 @@ class FleetErasureTest {
         .create("Customer", "{\"site\":\"north\",\"name\":\"Ann\"}", EncryptionChoice.NONE);
   }
 
+  private static DocId createBob(SimulatedMember node) {
+    return node.replica()
+        .create("Customer", "{\"site\":\"north\",\"name\":\"Bob\"}", EncryptionChoice.NONE);
+  }
+
   private static int count(SimulatedMember node) {
     return node.replica().state().get("Customer").size();
   }
@@ -110,11 +115,7 @@ class FleetErasureTest {
   @ValueSource(booleans = {true, false})
   void givenAHubThatLacksAnOrder_whenADeviceDeliversTheErasedKeyToIt_thenItReportsTheLoss(
       boolean isOrderFirst) {
-    SimulatedFleet.apply(
-        hub,
-        YAML.replace("flows:", "  type Badge { no: String @key, holder: String }\nflows:")
-            + "  - {collection: Badge, direction: up}\n");
-    fleet.run(Duration.ofSeconds(20));
+    addBadges();
     List.of(otherHub, north).forEach(SimulatedMember::kill);
     DocId badge = createBadge(hub, "former");
     hub.erasures().order("Badge", List.of(badge.text()), Principal.NODE, false);
@@ -130,6 +131,14 @@ class FleetErasureTest {
 
     assertThat(otherHub.replication().account().entries())
         .containsExactly(AccountEntry.of(Reason.ERASED, "Badge", 1, List.of(badge)));
+  }
+
+  private void addBadges() {
+    SimulatedFleet.apply(
+        hub,
+        YAML.replace("flows:", "  type Badge { no: String @key, holder: String }\nflows:")
+            + "  - {collection: Badge, direction: up}\n");
+    fleet.run(Duration.ofSeconds(20));
   }
 
   private static DocId createBadge(SimulatedMember node, String holder) {
@@ -224,9 +233,7 @@ class FleetErasureTest {
     SimulatedMember next =
         fleet.start("next", SimulatedFleet.invite(hub, "north", "", Map.of("site", "north")));
     fleet.await("it has joined", () -> next.joined().isDone());
-    DocId bob =
-        next.replica()
-            .create("Customer", "{\"site\":\"north\",\"name\":\"Bob\"}", EncryptionChoice.NONE);
+    DocId bob = createBob(next);
     fleet.await("both hubs have both", () -> count(hub) + count(otherHub) == 4);
 
     String ofBob = erase(hub, bob);
@@ -294,10 +301,7 @@ class FleetErasureTest {
     SimulatedMember stolen = fleet.join("stolen", "", Map.of("site", "north"));
     fleet.run(Duration.ofSeconds(20));
     hub.kill();
-    DocId bob =
-        north
-            .replica()
-            .create("Customer", "{\"site\":\"north\",\"name\":\"Bob\"}", EncryptionChoice.NONE);
+    DocId bob = createBob(north);
     fleet.await("it has both", () -> count(stolen) == 2);
     stolen.kill();
     otherHub.fleet().revoke("stolen", true);
@@ -337,15 +341,67 @@ class FleetErasureTest {
   }
 
   @Test
+  void givenOfflineNeighbours_whenTheyShareANewDocumentAfterTheirFlowHasEnded_thenBothAreNamed() {
+    SimulatedMember neighbour = fleet.join("neighbour", "", Map.of("site", "north"));
+    fleet.run(Duration.ofSeconds(20));
+    List.of(north, neighbour).forEach(SimulatedMember::kill);
+    SimulatedFleet.apply(hub, YAML.replace("direction: both", "direction: up"));
+    fleet.run(Duration.ofSeconds(20));
+    List.of(hub, otherHub).forEach(SimulatedMember::kill);
+    List.of(north, neighbour).forEach(SimulatedMember::start);
+    CompletableFuture<?> met = north.host().connect(neighbour.addresses()).toCompletableFuture();
+    fleet.await("the devices have met", met::isDone);
+    DocId bob = createBob(north);
+    neighbour.replication().sync("Customer", List.of(bob.text()), Duration.ofSeconds(5));
+    fleet.await("the neighbour has both", () -> count(neighbour) == 2);
+    neighbour.kill();
+    List.of(hub, otherHub).forEach(SimulatedMember::start);
+    fleet.await("both hubs have both", () -> count(hub) + count(otherHub) == 4);
+
+    String order = erase(hub, bob);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(order, "north", "neighbour");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAKeyThatOnlyARevokedHubHas_whenAHubOrALaterDeviceCreatesIt_thenThatHubIsNamed(
+      boolean isAtHub) {
+    addBadges();
+    List.of(hub, north).forEach(SimulatedMember::kill);
+    DocId badge = createBadge(otherHub, "Ann");
+    otherHub.kill();
+    hub.start();
+    hub.fleet().revoke("hub-b", true);
+    createBadge(isAtHub ? hub : fleet.join("late", "", Map.of("site", "north")), "Ann");
+    fleet.await("the hub has it", () -> hub.replica().state().get("Badge").size() == 1);
+
+    assertThat(hub.erasures().order("Badge", List.of(badge.text()), Principal.NODE, false).nodes())
+        .extracting(ErasureStatus.Node::name)
+        .contains("hub-b");
+  }
+
+  @Test
+  void givenATruncation_whenADocumentIsCreatedAgain_thenItsEarlierHolderIsNamed() {
+    north.kill();
+    hub.fleet().revoke("north", true);
+    otherHub.kill();
+    hub.retention().truncate("Customer", Principal.NODE, true);
+    assertThat(createAnn(hub)).isEqualTo(ann);
+
+    assertThat(hub.erasures().status(erase(hub)).nodes())
+        .extracting(ErasureStatus.Node::name)
+        .contains("north");
+  }
+
+  @Test
   void givenARestoredHubThatGetsItsRevocationBack_thenTheRevokedDeviceIsStillNamed() {
     SimulatedMember stolen = fleet.join("stolen", "", Map.of("site", "north"));
     fleet.run(Duration.ofSeconds(20));
     otherHub.kill();
     SimulatedDisk.Copy copy = hub.disk().copy();
-    DocId bob =
-        north
-            .replica()
-            .create("Customer", "{\"site\":\"north\",\"name\":\"Bob\"}", EncryptionChoice.NONE);
+    DocId bob = createBob(north);
     fleet.await("it has both", () -> count(stolen) == 2);
     stolen.kill();
     hub.fleet().revoke("stolen", true);
