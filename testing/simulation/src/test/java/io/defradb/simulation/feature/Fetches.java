@@ -44,14 +44,18 @@ public record Fetches(World world, Dice dice) implements Feature {
     return replication.syncMatching(type.name, "{}");
   }
 
-  /** Returns whether a hub lists a document for no filter, because the device has only read it. */
+  /**
+   * Returns whether a hub lists a document for no filter, because it does not flow down, and the
+   * hubs have no commit that the device has written or inherited.
+   */
   private boolean isUnlisted(Member device, Type type, DocId docId) {
-    return isHidden(device, type, docId)
+    return !type.flow.isDown()
         && world.ledger.writes(docId).stream()
-            .noneMatch(
+            .filter(
                 write ->
                     write.author() == device
-                        && world.hubs().anyMatch(hub -> hub.isRunning() && hub.holds(write)));
+                        || (!type.hasFlowChanged() && device.journal().has(write.cid())))
+            .noneMatch(write -> world.runningHubs().anyMatch(hub -> hub.holds(write)));
   }
 
   @Override
@@ -80,10 +84,13 @@ public record Fetches(World world, Dice dice) implements Feature {
     }
   }
 
+  /** A device that has given up a lost document gets no copy that consists of others' writes. */
   private boolean isDue(Member device, Copy atHub) {
     return !atHub.isDeleted()
         && atHub.type().flow.selects(device.site(), atHub.site())
-        && Evictions.hasEvicted(world, device, atHub.docId());
+        && Evictions.hasEvicted(world, device, atHub.docId())
+        && !(isUnlisted(device, atHub.type(), atHub.docId())
+            && device.evictedCommits(atHub.type(), atHub.docId()).isEmpty());
   }
 
   /**
