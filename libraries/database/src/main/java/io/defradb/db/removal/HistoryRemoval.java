@@ -48,6 +48,12 @@ public final class HistoryRemoval {
     record.fields().values().forEach(field -> field.heads().forEach(head -> heads.add(head.cid())));
   }
 
+  /** Keeps the log values with some former heads, like those with the current heads. */
+  public HistoryRemoval keep(List<Cid> formerHeads) {
+    heads.addAll(formerHeads);
+    return this;
+  }
+
   /**
    * Removes log values, except those with a head of the document or of a field. Returns the numbers
    * of the remaining values.

@@ -2,6 +2,7 @@ package io.defradb.db.retention;
 
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,12 @@ final class Candidate {
 
   /** The state that must be confirmed. */
   Tip tip;
+
+  /**
+   * The last changes of the fields in that state, which a cut keeps. Later commits may be
+   * undelivered, and a filter needs these values to tell whether they were made within it.
+   */
+  List<Cid> fieldHeads = List.of();
 
   /** The estimated bytes that the removal frees. */
   long bytes;

@@ -14,6 +14,7 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.EnumMap;
 import java.util.List;
@@ -41,7 +42,7 @@ final class CollectionRetention {
    * The heads that are to be confirmed for a cut. A keeper never has the newest heads of a busy
    * document.
    */
-  private final Map<DocId, Tip> proposals = new LruMap<>(PROPOSALS_MAX);
+  private final Map<DocId, Proposal> proposals = new LruMap<>(PROPOSALS_MAX);
 
   private volatile long probeRound;
   private volatile boolean isKeeperForgetting;
@@ -49,6 +50,8 @@ final class CollectionRetention {
   private boolean hasBegun;
 
   private record Request(Selection selection, CompletableFuture<Void> approved) {}
+
+  private record Proposal(Tip tip, List<Cid> fieldHeads) {}
 
   /** {@code wake} runs when a keeper has responded. */
   CollectionRetention(RetentionContext context, RetentionPolicy policy, Runnable wake) {
@@ -132,12 +135,14 @@ final class CollectionRetention {
               .read(afterSeq, batch);
       for (Candidate candidate : selection.candidates.values()) {
         if (candidate.isCut) {
-          Tip tip =
-              proposals.merge(
-                  candidate.docId,
-                  candidate.tip,
-                  (old, now) -> old.seq() > candidate.seqs.get(0) ? old : now);
+          Proposal proposal = proposals.get(candidate.docId);
+          if (proposal == null || proposal.tip.seq() <= candidate.seqs.get(0)) {
+            proposal = new Proposal(candidate.tip, fieldHeads(transaction, candidate.docId));
+            proposals.put(candidate.docId, proposal);
+          }
+          Tip tip = proposal.tip;
           candidate.tip = tip;
+          candidate.fieldHeads = proposal.fieldHeads;
           candidate.seqs.stream()
               .filter(seq -> seq >= tip.seq())
               .findFirst()
@@ -152,6 +157,13 @@ final class CollectionRetention {
       }
       return new Request(selection, approved);
     }
+  }
+
+  private static List<Cid> fieldHeads(Transaction transaction, DocId docId) {
+    return transaction.commits().heads(docId).stream()
+        .flatMap(heads -> heads.fields().stream())
+        .flatMap(field -> field.heads().stream())
+        .toList();
   }
 
   private Execution execute(Selection selection, CollectionSizes sizes) {

@@ -118,10 +118,11 @@ final class Execution {
               .cut(collection, candidate.docId)
               .map(
                   cut ->
-                      cut.remove(
-                          candidate.seqs,
-                          confirmed.isWhole() ? tip : null,
-                          confirmed.isDelivered()))
+                      cut.keep(candidate.fieldHeads)
+                          .remove(
+                              candidate.seqs,
+                              confirmed.isWhole() ? tip : null,
+                              confirmed.isDelivered()))
               .orElse(candidate.seqs);
       kept.forEach(selection::defer);
       int removed = candidate.seqs.size() - kept.size();

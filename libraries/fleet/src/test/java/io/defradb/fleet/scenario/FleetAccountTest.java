@@ -224,6 +224,32 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenAnUnsentMoveOutOfTheFilter_whenTheDeliveredHistoryIsCut_thenTheMoveArrives() {
+    SimulatedFleet.apply(
+        hub,
+        YAML.replace("direction: both", "rate: 1KB/s, direction: both")
+            + "retention: [{collection: Task, keepHistory: 1}]");
+    settle();
+    DocId task = create(north, "Task", "{'site':'south','text':'a'}");
+    update(north, "Task", task, "{'text':'b'}");
+    update(north, "Task", task, "{'site':'north'}");
+    update(north, "Task", task, "{'text':'c'}");
+    // The rate delays the push that follows this large commit.
+    update(north, "Task", task, "{'text':'" + "d".repeat(60_000) + "'}");
+    fleet.await("it has arrived", () -> account().pending() == 0);
+    offline(
+        () -> {
+          fleet.run(Duration.ofSeconds(5));
+          update(north, "Task", task, "{'site':'south','text':'e'}");
+        });
+    fleet.await("it has cut", () -> north.retention().summaries().get(0).cutCommits() > 0);
+    assertThat(account().pending()).isOne();
+
+    awaitEntries();
+    assertThat(hub.replica().state().get("Task")).isEqualTo(north.replica().state().get("Task"));
+  }
+
+  @Test
   void givenDeliveredAndUnsentReadings_whenTheirFlowIsRemoved_thenOnlyTheUnsentAreWithheld() {
     create(north, "Reading", "{'site':'north','value':1}");
     fleet.await("the first has arrived", () -> account().pending() == 0);
