@@ -43,20 +43,9 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
    * registers. The hub cannot tell whether the summary includes a commit that changes nothing.
    */
   private boolean hasLostToSummary(Member hub, Write write) {
-    Copy copy = hub.copy(write.docId()).orElse(null);
-    if (copy == null
-        || write.kind() != Write.Kind.UPDATE
-        || write.values().containsKey(Type.COUNT)
-        || write.values().containsKey(Type.LOAD)
-        || !hub.journal().has(write.cid())
-        || !hub.isSummarized(write.type(), write.docId())) {
-      return false;
-    }
-    Set<String> overwritten = new HashSet<>();
-    world.ledger.below(copy.docId(), copy.heads()).stream()
-        .filter(other -> !world.ledger.follows(write, other))
-        .forEach(other -> overwritten.addAll(other.values().keySet()));
-    return overwritten.containsAll(write.values().keySet());
+    return hub.journal().has(write.cid())
+        && hub.copy(write.docId()).filter(it -> world.ledger.isOverwritten(write, it)).isPresent()
+        && hub.isSummarized(write.type(), write.docId());
   }
 
   private static boolean isRemembered(Write write) {

@@ -85,6 +85,16 @@ public final class Ledger {
         && history(List.of(later.cid())).contains(earlier.cid());
   }
 
+  /** Returns whether a write only sets registers, which concurrent writes of a copy set, too. */
+  public boolean isOverwritten(Write write, Copy copy) {
+    Set<String> overwritten = new HashSet<>();
+    below(copy.docId(), copy.heads()).stream()
+        .filter(other -> !follows(write, other))
+        .forEach(other -> overwritten.addAll(other.values().keySet()));
+    overwritten.removeAll(List.of(Type.COUNT, Type.LOAD));
+    return write.kind() == Write.Kind.UPDATE && overwritten.containsAll(write.values().keySet());
+  }
+
   /** Returns whether the author of a write has erased the document, or deleted it since. */
   public boolean isRetracted(Write write) {
     return erasers.getOrDefault(write.docId(), Set.of()).contains(write.author())

@@ -188,12 +188,16 @@ public final class Member {
       }
       if (entry.kind().isDocumentCommit()) {
         world.ledger.addCommit(entry.docId(), entry.cid(), entry.heads(), world.now());
-        Set<Cid> history = world.ledger.history(List.of(entry.cid()));
-        journal.addCommits(history, entry.seq(), world.now());
-        everApplied.addAll(history);
+        addCommits(entry.cid(), entry.seq());
         everStored.add(entry.docId());
       }
     }
+  }
+
+  private void addCommits(Cid head, long seq) {
+    Set<Cid> history = world.ledger.history(List.of(head));
+    journal.addCommits(history, seq, world.now());
+    everApplied.addAll(history);
   }
 
   /**
@@ -251,8 +255,31 @@ public final class Member {
     if (copies == null || !copiesTime.equals(world.now())) {
       copies = Copy.readAll(node, world.setup.types);
       copiesTime = world.now();
+      copies.values().forEach(this::followSummaries);
     }
     return copies;
+  }
+
+  /**
+   * Notes the commits that have come in a summary and have changed no value. They leave a
+   * fingerprint, and no log entry.
+   */
+  private void followSummaries(Copy copy) {
+    for (Cid commit : world.ledger.commits(copy.docId()).keySet()) {
+      if (!journal.has(commit)
+          && hasFingerprint(copy, commit)
+          && world.ledger.below(copy.docId(), List.of(commit)).stream()
+              .allMatch(it -> journal.has(it.cid()) || world.ledger.isOverwritten(it, copy))) {
+        addCommits(commit, journal.position());
+      }
+    }
+  }
+
+  private boolean hasFingerprint(Copy copy, Cid commit) {
+    try (Transaction transaction = node.replica().database().begin(true)) {
+      String collectionId = transaction.catalog().requireByName(copy.type().name).collectionId();
+      return transaction.markers().of(collectionId, copy.docId()).fingerprint(commit) > 0;
+    }
   }
 
   public Optional<Copy> copy(DocId docId) {
