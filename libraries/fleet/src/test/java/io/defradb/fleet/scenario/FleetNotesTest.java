@@ -91,6 +91,23 @@ class FleetNotesTest {
   }
 
   @Test
+  void givenALostWriteThatAnotherCommitFollows_whenBothArriveTogether_thenTheHubHasANote() {
+    DocId part = create(pump, "bolt", "a");
+    fleet.run(Duration.ofSeconds(5));
+    count(hub, part, 11, 12);
+    hub.stop();
+    count(pump, part, 1);
+    pump.replica().update("Part", part, "{\"sku\":\"b\"}");
+
+    hub.start();
+
+    assertThat(settledWarnings())
+        .singleElement()
+        .returns("lost_write", Warning::cause)
+        .returns(List.of(part.text()), Warning::samples);
+  }
+
+  @Test
   void givenANewNote_whenTheHubStopsAtOnce_thenItIsShownAfterTheStart() {
     create(hub, "bolt", "a");
     create(pump, "screw", "a");

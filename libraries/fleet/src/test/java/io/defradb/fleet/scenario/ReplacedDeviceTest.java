@@ -164,6 +164,40 @@ class ReplacedDeviceTest {
     assertThat(pumps(device)).containsExactly("alarm 21");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"7d", "3s"})
+  void givenAnEvictedTypeAndKeysCreatedBeforeTheJoin_thenExactlyTheLostWritesAreInTheAccount(
+      String age) {
+    apply(
+        hub,
+        YAML + "retention: [{collection: Pump, evictAfter: %s, confirmations: 1}]".formatted(age));
+    String plain = "{\"name\":\"plain\",\"state\":\"%s\"}";
+    SimulatedMember old = fleet.join("old", "", Map.of());
+    old.replica().create("Pump", plain.formatted("stopped"), EncryptionChoice.NONE);
+    create(old, "counted", "stopped");
+    fleet.await("the hub has both", () -> pumps(hub).size() == 2);
+    old.kill();
+    hub.fleet().revoke("old", true, Confirmation.GIVEN);
+    SimulatedMember device = fleet.node("new");
+    device.start();
+    device.replica().addSchema(PUMP);
+    device.replica().create("Pump", plain.formatted("running"), EncryptionChoice.NONE);
+    device.replica().update("Pump", create(device, "counted", "running"), "{\"starts\":100}");
+
+    device.kill();
+    device.useFleet(invite(hub, "old", "", Map.of()));
+    device.start();
+    fleet.run(Duration.ofMinutes(3));
+
+    assertThat(
+            device.replication().account().entries().stream().flatMap(it -> it.samples().stream()))
+        .containsExactlyInAnyOrderElementsOf(
+            hub.replica().state().get("Pump").stream()
+                .filter(it -> it.get("state").asText().equals("stopped"))
+                .map(it -> it.get("_docID").asText())
+                .toList());
+  }
+
   @Test
   void givenAHistoryThatTheDeviceMayNotRead_whenItsWriteLoses_thenItsAccountHasTheDocument() {
     apply(hub, YAML.replace("up}", "both}"));

@@ -23,9 +23,12 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.Inheritance;
 import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -45,6 +48,12 @@ public record CommitProblems(
 
   /** Number of commits below a pushed one among which the creation of its document is searched. */
   private static final int CREATION_DEPTH = 16;
+
+  /**
+   * The commits that a peer has delivered within this time count as one delivery. Older conflicts
+   * are not reported again with every change of their document.
+   */
+  private static final Duration DELIVERY_TIME = Duration.ofMinutes(1);
 
   public CommitProblems(Transaction transaction, CollectionVersion collection) {
     this(transaction, transaction.merger(), collection);
@@ -212,22 +221,7 @@ public record CommitProblems(
     if (!heads.contains(cid)) {
       return; // a later commit was made with knowledge of this one
     }
-    for (Conflict conflict :
-        transaction.commits().entry(cid).map(LogEntry::conflicts).orElse(List.of())) {
-      // The winner of a conflict depends on the values, which the peer may not be allowed to read.
-      if (!conflict.isWon()
-          && !collection.isSecret(conflict.field())
-          && !isReplacedByAuthor(cid, conflict.other())) {
-        problems.add(
-            problem(
-                Cause.LOST_WRITE,
-                docId,
-                conflict.field(),
-                conflict.other(),
-                "the write did not win: the receiving node shows the value of a concurrent commit."
-                    + " Fetch the document with `p2p document sync` and write again"));
-      }
-    }
+    addLostWrites(docId, cid, problems);
     Cid other = heads.get(heads.get(0).equals(cid) ? 1 : 0);
     if (isReplacedByAuthor(cid, other)) {
       return;
@@ -255,6 +249,56 @@ public record CommitProblems(
                   : "a document with equal values was created on another node: they are one"
                       + " document, and their counters are added. Give documents a field that tells"
                       + " them apart"));
+    }
+  }
+
+  /** Adds the values that have lost, of a commit and of the earlier commits of its delivery. */
+  private void addLostWrites(DocId docId, Cid cid, List<Problem> problems) {
+    CommitReader commits = transaction.commits();
+    LogEntry tip = commits.entry(cid).orElse(null);
+    if (tip == null) {
+      return;
+    }
+    tip.conflicts().forEach(conflict -> addIfLost(docId, cid, conflict, problems));
+    Instant start = tip.time().minus(DELIVERY_TIME);
+    for (CommitReader.FieldHeads field :
+        commits.heads(docId).map(CommitReader.DocumentHeads::fields).orElse(List.of())) {
+      if (field.heads().size() > 1) {
+        field.heads().stream()
+            .flatMap(head -> commits.entry(head).stream())
+            .filter(
+                it ->
+                    it.seq() < tip.seq()
+                        && it.origin().equals(tip.origin())
+                        && it.time().isAfter(start))
+            .forEach(
+                earlier ->
+                    earlier.conflicts().stream()
+                        .filter(conflict -> conflict.field().equals(field.fieldName()))
+                        .forEach(
+                            conflict ->
+                                addIfLost(
+                                    docId,
+                                    Objects.requireNonNull(earlier.cid()),
+                                    conflict,
+                                    problems)));
+      }
+    }
+  }
+
+  /** The winner of a conflict depends on the values, which the peer may not be allowed to read. */
+  private void addIfLost(DocId docId, Cid cid, Conflict conflict, List<Problem> problems) {
+    if (!conflict.isWon()
+        && !collection.isSecret(conflict.field())
+        && !isReplacedByAuthor(cid, conflict.other())) {
+      problems.add(
+          problem(
+              Cause.LOST_WRITE,
+              docId,
+              conflict.field(),
+              conflict.other(),
+              "the write did not win: the receiving node shows the value of a concurrent commit."
+                  + " Fetch the document with `p2p document sync` and write again"));
     }
   }
 

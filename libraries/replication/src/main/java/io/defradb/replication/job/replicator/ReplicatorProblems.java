@@ -245,7 +245,26 @@ final class ReplicatorProblems {
     if (problem.isErasure()) {
       return transaction.commits().heads(new DocId(problem.docId())).isEmpty();
     }
-    return problem.cause().effect() == Problem.Effect.WARNING && hasCommit(problem, transaction);
+    return problem.cause().effect() == Problem.Effect.WARNING
+        && (hasCommit(problem, transaction) || hasEvictedCommit(problem, transaction));
+  }
+
+  private static boolean hasEvictedCommit(Problem problem, Transaction transaction) {
+    return !problem.docId().isEmpty()
+        && transaction
+            .catalog()
+            .activeByName(problem.collection())
+            .map(
+                it ->
+                    transaction
+                        .markers()
+                        .of(it.collectionId(), new DocId(problem.docId()))
+                        .eviction())
+            .filter(
+                marker ->
+                    Stream.concat(marker.heads().stream(), marker.ancestors().stream())
+                        .anyMatch(cid -> cid.toString().equals(problem.commit())))
+            .isPresent();
   }
 
   static boolean hasCommit(Problem problem, Transaction transaction) {
