@@ -1,5 +1,10 @@
 package io.defradb.simulation.feature;
 
+import io.defradb.db.erasure.PeerRecords;
+import java.util.HashSet;
+import java.util.HashMap;
+import java.util.Set;
+import java.util.Map;
 import io.defradb.acp.Principal;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.document.DocId;
@@ -24,6 +29,9 @@ public final class Erasures implements Feature {
   private final World world;
   private final Dice dice;
   private final List<Order> orders = new ArrayList<>();
+
+  /** The devices that have had a connection with a peer, by its ID. */
+  private final Map<String, Set<Member>> neighbours = new HashMap<>();
 
   private record Order(Member issuer, Duration time, String id, DocId docId) {}
 
@@ -51,6 +59,18 @@ public final class Erasures implements Feature {
     world.ledger.addErasure(issuer, copy.docId());
     orders.add(new Order(issuer, world.now(), status.order().id(), copy.docId()));
     world.trace.note("%s erases %s", issuer, copy);
+  }
+
+  @Override
+  public void observe() {
+    for (Member device : world.running().filter(it -> !it.isHub && !orders.isEmpty()).toList()) {
+      device
+          .node
+          .replica()
+          .database()
+          .read(transaction -> new PeerRecords(transaction.local()).known().keySet())
+          .forEach(id -> neighbours.computeIfAbsent(id, any -> new HashSet<>()).add(device));
+    }
   }
 
   @Override
@@ -121,12 +141,15 @@ public final class Erasures implements Feature {
 
   /**
    * Returns false if a member was revoked at the only hub before a document with a DocID that it
-   * cannot create was first written.
+   * cannot create was first written, and has met no device with that document. Such a device may
+   * learn of the revocation late, and cannot date a document that it has evicted.
    */
   private boolean canHaveHad(Member member, DocId docId) {
     Write first = world.ledger.writes(docId).get(0);
     Duration revoked = member.revocation().map(Member.Revocation::time).orElse(world.now());
     return member.hasEverStored(docId)
+        || neighbours.getOrDefault(member.peerId, Set.of()).stream()
+            .anyMatch(device -> device.hasEverStored(docId))
         || world.setup.hubs.size() > 1
         || world.members().anyMatch(hub -> hub.isHub && hub.hasLostDataSince(revoked))
         || !first.type().key.isEmpty()
