@@ -1,12 +1,8 @@
 package io.defradb.simulation.feature;
 
-import io.defradb.db.erasure.PeerRecords;
-import java.util.HashSet;
-import java.util.HashMap;
-import java.util.Set;
-import java.util.Map;
 import io.defradb.acp.Principal;
 import io.defradb.db.erasure.ErasureStatus;
+import io.defradb.db.erasure.PeerRecords;
 import io.defradb.document.DocId;
 import io.defradb.simulation.judge.Verdict;
 import io.defradb.simulation.world.Copy;
@@ -18,8 +14,12 @@ import io.defradb.simulation.world.World;
 import io.defradb.simulation.world.Write;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Erases documents. No active member may keep them, and the status of an order must name the

@@ -216,12 +216,13 @@ public final class Member {
 
   /**
    * Returns whether an entry changes no value, and has a commit that a device has cut. No keeper
-   * can tell that it is old if a hub has lost the history above it.
+   * can tell that it is old if a hub has lost the history above it, or if the cut needed only one
+   * confirmation and that hub is down.
    */
   private boolean mayBeUnrecognized(LogEntry entry) {
     try (Transaction transaction = node.replica().database().begin(true)) {
       return !isHub
-          && mayHubHaveLost(entry.docId())
+          && (mayHubHaveLost(entry.docId()) || world.setup.confirmations == 1)
           && transaction.commits().isCut(entry.docId())
           && transaction
               .log()
