@@ -185,6 +185,17 @@ public final class Retention {
             });
   }
 
+  /** Returns how many of some documents are stored and match JSON conditions, also deleted ones. */
+  public long countMatching(CollectionVersion collection, String filter, List<DocId> docIds) {
+    try (Transaction transaction = context.database().begin(true)) {
+      DocumentFilter.Test test = context.filters().compile(collection, filter, transaction.catalog());
+      return docIds.stream()
+          .flatMap(docId -> transaction.documents(Principal.NODE).get(collection, docId, true).stream())
+          .filter(it -> test.predicate().test(name -> it.value(collection.indexOf(name))))
+          .count();
+    }
+  }
+
   private void validate(
       Transaction transaction, CollectionVersion collection, RetentionPolicy policy) {
     reject(policy.findMismatch(collection), collection);

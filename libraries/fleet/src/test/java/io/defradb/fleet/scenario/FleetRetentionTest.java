@@ -33,6 +33,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The members of a simulated fleet follow the retention rules of its description. */
@@ -292,6 +293,47 @@ class FleetRetentionTest {
       down.start();
     }
     assertThat(names(device)).containsExactly("a", "b");
+  }
+
+  @Test
+  void givenEvictedDocumentsThatHaveLeftTheFilterOfTheirFlow_whenFetchedByFilter_thenTheyReturn() {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "")
+                .replace("name: String", "name: String n: Int")
+                .replace("direction: up", "direction: both, filter: \"n = 0\"")
+            + "retention: [{collection: Reading, evictAfter: 1m}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    fleet.hub.replica().update(READING, open(fleet.hub, "never sent"), "{\"n\":1}");
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    List<DocId> docIds =
+        Stream.of("by device", "by hub", "changed later", "other", "open")
+            .map(name -> open(fleet.hub, name))
+            .toList();
+    fleet.await("the device has them", () -> names(device).size() == 5);
+    device.replica().update(READING, docIds.get(0), "{\"n\":1}");
+    fleet.hub.replica().update(READING, docIds.get(1), "{\"n\":1}");
+    device.replica().update(READING, docIds.get(2), "{\"n\":1}");
+    device.replica().update(READING, docIds.get(3), "{\"n\":2}");
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    fleet.hub.replica().update(READING, docIds.get(2), "{\"name\":\"hidden\"}");
+
+    assertThat(fetch(fleet, device, "{\"n\":{\"_eq\":1}}")).isCompletedWithValue(3L);
+    assertThat(names(device)).containsExactly("by device", "by hub", "changed later");
+    assertThat(fetch(fleet, device, "{\"n\":{\"_eq\":0}}")).isCompletedWithValue(1L);
+    assertThat(fetch(fleet, device, "{}")).isCompletedWithValue(5L);
+  }
+
+  private static DocId open(SimulatedMember node, String name) {
+    DocId docId = create(node, name);
+    node.replica().update(READING, docId, "{\"n\":0}");
+    return docId;
+  }
+
+  private static CompletableFuture<Long> fetch(
+      SimulatedFleet fleet, SimulatedMember device, String filter) {
+    CompletableFuture<Long> count = device.replication().syncMatching(READING, filter);
+    fleet.await("the sync has ended", count::isDone);
+    return count;
   }
 
   @Test

@@ -27,9 +27,14 @@ import org.jspecify.annotations.Nullable;
  * not tested on a document that another node has changed since, because the peer may not learn the
  * values.
  *
+ * <p>If a flow sends the collection down, a scan omits the documents within that flow, because the
+ * pull protocol lists them.
+ *
+ * @param others the further documents outside such a flow that may match, and of which the peer can
+ *     have had a state: it has written to them, or they have left the flow
  * @param next the DocID at which the next page begins; {@code null} at the end
  */
-public record WrittenDocuments(List<ChainHeads> documents, @Nullable DocId next) {
+public record WrittenDocuments(List<ChainHeads> documents, List<DocId> others, @Nullable DocId next) {
   /** The greatest number of documents that a request names. */
   public static final int DOCUMENTS_MAX = 256;
 
@@ -54,6 +59,11 @@ public record WrittenDocuments(List<ChainHeads> documents, @Nullable DocId next)
                         "the peer lacks the collection, or no flow exchanges it with this node"));
     CommitReader commits = view.transaction().commits();
     Scope matching = view.requested(collection, filter);
+    Scope flow = view.scope(collectionId);
+    boolean isOutsideOnly = docIds.isEmpty() && view.sentFilter(collection).isPresent();
+    if (isOutsideOnly && flow.isWhole()) {
+      return new WrittenDocuments(List.of(), List.of(), null);
+    }
     List<DocId> examined = new ArrayList<>(docIds.stream().limit(DOCUMENTS_MAX).toList());
     if (docIds.isEmpty()) {
       commits.scanHeads(
@@ -63,23 +73,36 @@ public record WrittenDocuments(List<ChainHeads> documents, @Nullable DocId next)
           (docId, heads) -> examined.add(docId) && examined.size() <= EXAMINED_MAX);
     }
     List<ChainHeads> listed = new ArrayList<>();
+    List<DocId> others = new ArrayList<>();
     for (int i = 0; i < examined.size(); i++) {
       DocId docId = examined.get(i);
-      if (i == EXAMINED_MAX || listed.size() == DOCUMENTS_MAX) {
+      if (i == EXAMINED_MAX || listed.size() + others.size() == DOCUMENTS_MAX) {
         DocId rounded = ChainHeads.roundDown(docId); // so that it names no document
         return new WrittenDocuments(
-            listed, rounded.compareTo(examined.get(i - 1)) > 0 ? rounded : docId);
+            listed, others, rounded.compareTo(examined.get(i - 1)) > 0 ? rounded : docId);
+      }
+      if (isOutsideOnly && flow.contains(docId)) {
+        continue;
       }
       List<Cid> heads =
           commits.tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
       List<Cid> own = ownHeads(view, heads);
-      if (!own.isEmpty()
-          && (!own.containsAll(heads) || matching.contains(docId))
+      boolean isOther = isOutsideOnly && !own.containsAll(heads);
+      Set<Cid> known = new HashSet<>(own);
+      if (isOther) {
+        known.addAll(flow.sharedHeads(docId, heads));
+      }
+      if (!known.isEmpty()
+          && (!known.containsAll(heads) || matching.contains(docId))
           && view.mayName(collectionId, docId)) {
-        listed.add(new ChainHeads(docId, own));
+        if (isOther) {
+          others.add(docId);
+        } else {
+          listed.add(new ChainHeads(docId, own));
+        }
       }
     }
-    return new WrittenDocuments(listed, null);
+    return new WrittenDocuments(listed, others, null);
   }
 
   private static List<Cid> ownHeads(PeerView view, List<Cid> heads) {
@@ -101,12 +124,14 @@ public record WrittenDocuments(List<ChainHeads> documents, @Nullable DocId next)
   /** Encodes the page. */
   public ByteSink write(ByteSink out) {
     ChainCodec.write(out, documents);
+    out.varint(others.size());
+    others.forEach(docId -> ChainCodec.write(out, docId));
     ChainCodec.write(out, next);
     return out;
   }
 
   /** Decodes a page. Throws a {@code DefraException} if it is malformed. */
   public static WrittenDocuments decode(ByteSource in) {
-    return new WrittenDocuments(ChainCodec.chains(in), ChainCodec.end(in));
+    return new WrittenDocuments(ChainCodec.chains(in), in.list(ChainCodec::docId), ChainCodec.end(in));
   }
 }

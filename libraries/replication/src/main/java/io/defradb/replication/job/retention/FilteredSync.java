@@ -3,6 +3,7 @@ package io.defradb.replication.job.retention;
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -12,6 +13,7 @@ import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.gate.digest.ChainCodec;
 import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.replication.protocol.pull.PullClient;
@@ -39,6 +41,12 @@ public final class FilteredSync {
   private final List<String> errors = new ArrayList<>();
   private int needed;
 
+  /** Whether this node has left documents of the collection to keepers. */
+  private boolean hasEvicted;
+
+  /** Whether the flows have changed, so that a hub may hide an evicted document from this node. */
+  private boolean hasOtherFlows;
+
   /** The greatest number of documents that a source has listed; -1 = none has listed all. */
   private long countMax = -1;
 
@@ -64,6 +72,8 @@ public final class FilteredSync {
       var records = new RetentionRecords(transaction, collection);
       RetentionPolicy policy = records.policy();
       needed = Math.max(1, records.keepers().size() - (policy == null ? 1 : policy.quorum()) + 1);
+      hasEvicted = records.get(Figure.EVICTED_DOCUMENTS) > 0 && !records.keepers().isEmpty();
+      hasOtherFlows = records.get(Figure.READABLE_SINCE) > 0;
     }
     nextSource();
     return result;
@@ -104,16 +114,25 @@ public final class FilteredSync {
                 return CompletableFuture.<Runnable>completedFuture(
                     () -> readOwn(source, ChainHeads.COLLECTION));
               }
-              return fetch(
-                  source,
-                  part.matching(),
-                  page.isMore() ? () -> read(source, page.position()) : null);
+              Runnable next =
+                  page.isMore() ? () -> read(source, page.position()) : () -> endFlow(source);
+              return fetch(source, part.matching()).thenApply(done -> next);
             },
             returns.workers())
         .whenComplete(this::proceed);
   }
 
-  /** Reads from a source that sends none of the collection to this node, except its own commits. */
+  /** Continues outside the source's flow. Release 1eb69326 lists nothing there, and has no checks. */
+  private void endFlow(PeerAddresses source) {
+    if (hasEvicted
+        && returns.host().peers().protocols(source.id()).contains(ExchangeProtocol.CHECK_ID)) {
+      readOwn(source, ChainHeads.COLLECTION);
+    } else {
+      endSource();
+    }
+  }
+
+  /** Reads the documents that no flow of the source sends to this node. */
   private void readOwn(PeerAddresses source, DocId from) {
     returns
         .listOwn(
@@ -124,30 +143,53 @@ public final class FilteredSync {
               if (next != null && next.compareTo(from) <= 0) {
                 throw ChainCodec.fault();
               }
-              return fetch(
-                  source, page.documents(), next == null ? null : () -> readOwn(source, next));
+              Runnable step = next == null ? this::endSource : () -> readOwn(source, next);
+              return fetch(source, page.documents())
+                  .thenComposeAsync(done -> bringBack(page.others()), returns.workers())
+                  .thenApply(done -> step);
             },
             returns.workers())
         .whenComplete(this::proceed);
   }
 
-  /**
-   * Fetches a page, and returns the next step. A document that cannot return does not keep those of
-   * later pages away. {@code nextPage} is null after the last page.
-   */
-  private CompletionStage<Runnable> fetch(
-      PeerAddresses source, List<ChainHeads> listed, @Nullable Runnable nextPage) {
+  /** Fetches a page. A document that cannot return does not keep those of later pages away. */
+  private CompletionStage<Void> fetch(PeerAddresses source, List<ChainHeads> listed) {
     count += listed.size();
     return returns
         .fetchListed(collection, listed, source)
-        .handle(
-            (done, failure) -> {
-              if (failure != null && !isIncomplete) {
-                isIncomplete = true;
-                errors.add(KeeperClient.describe(failure));
-              }
-              return nextPage == null ? this::endSource : nextPage;
+        .exceptionally(
+            failure -> {
+              noteIncomplete(failure);
+              return null;
             });
+  }
+
+  /**
+   * Brings back the evicted ones among documents that may match, and counts those that do. A
+   * document that a change of the flows has hidden would fail every filter, so it fails none.
+   */
+  private CompletionStage<Void> bringBack(List<DocId> docIds) {
+    if (docIds.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return returns
+        .bringBack(collection, docIds, returns.keepers(collection))
+        .handleAsync(
+            (done, failure) -> {
+              if (failure != null && !hasOtherFlows) {
+                noteIncomplete(failure);
+              }
+              count += returns.retention().countMatching(collection, filter, docIds);
+              return null;
+            },
+            returns.workers());
+  }
+
+  private void noteIncomplete(Throwable failure) {
+    if (!isIncomplete) {
+      isIncomplete = true;
+      errors.add(KeeperClient.describe(failure));
+    }
   }
 
   private void endSource() {
