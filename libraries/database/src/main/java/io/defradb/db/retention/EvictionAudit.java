@@ -92,6 +92,13 @@ public final class EvictionAudit {
             .toList();
   }
 
+  /** Returns the {@link #findings} while a marker names a document that no keeper has confirmed. */
+  public static List<String> losses(Transaction transaction, CollectionVersion collection) {
+    return new RetentionRecords(transaction, collection).get(Figure.MISSING_DOCUMENTS) > 0
+        ? findings(transaction, collection)
+        : List.of();
+  }
+
   public String collectionId() {
     return collection.collectionId();
   }

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -185,12 +186,23 @@ public final class Retention {
             });
   }
 
+  /**
+   * Brings the {@link EvictionAudit#losses} of a collection up to date. Writes the store.
+   *
+   * @param areOthersNeeded whether the unreachable keepers may be the only ones with some documents
+   */
+  public CompletionStage<Void> audit(CollectionVersion collection, boolean areOthersNeeded) {
+    return context.peers().audit(collection, areOthersNeeded);
+  }
+
   /** Returns how many of some documents are stored and match JSON conditions, also deleted ones. */
   public long countMatching(CollectionVersion collection, String filter, List<DocId> docIds) {
     try (Transaction transaction = context.database().begin(true)) {
-      DocumentFilter.Test test = context.filters().compile(collection, filter, transaction.catalog());
+      DocumentFilter.Test test =
+          context.filters().compile(collection, filter, transaction.catalog());
       return docIds.stream()
-          .flatMap(docId -> transaction.documents(Principal.NODE).get(collection, docId, true).stream())
+          .flatMap(
+              docId -> transaction.documents(Principal.NODE).get(collection, docId, true).stream())
           .filter(it -> test.predicate().test(name -> it.value(collection.indexOf(name))))
           .count();
     }

@@ -75,4 +75,9 @@ public interface RetentionPeers {
 
   /** Requests the {@link EvictionAudit}s that are due. Does not block. */
   default void audit() {}
+
+  /** See {@link Retention#audit}. */
+  default CompletionStage<Void> audit(CollectionVersion collection, boolean areOthersNeeded) {
+    return CompletableFuture.completedFuture(null);
+  }
 }

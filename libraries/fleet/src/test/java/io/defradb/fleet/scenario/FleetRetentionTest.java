@@ -337,6 +337,51 @@ class FleetRetentionTest {
   }
 
   @Test
+  void givenARestoredHub_whenFetchedByFilter_thenTheLossIsAnErrorUntilItIsAcknowledged() {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "") + "retention: [{collection: Reading, evictAfter: 10s}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    create(device, "kept");
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    var backup = fleet.hub.disk().copy();
+    DocId lost = create(device, "lost");
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    fleet.hub.kill();
+    fleet.hub.disk().restore(backup);
+    fleet.hub.start();
+
+    assertThatThrownBy(fetch(fleet, device, "{}")::join)
+        .hasMessageContainingAll("keeper_lost", lost.text(), "acknowledge");
+    assertThat(names(device)).containsExactly("kept");
+
+    device.replication().acknowledge(null, null);
+    assertThat(fetch(fleet, device, "{}")).isCompletedWithValue(1L);
+  }
+
+  @Test
+  void givenOneConfirmation_whenAHubIsDown_thenAFetchByFilterFailsOnlyIfTheOtherLacksDocuments() {
+    SimulatedFleet fleet = fleet("- {collection: Reading, evictAfter: 10s, confirmations: 1}");
+    SimulatedMember hubB = fleet.joinHub("hub-b");
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    create(device, "on both hubs");
+    fleet.await("it has evicted", () -> names(device).isEmpty() && names(hubB).size() == 1);
+    hubB.kill();
+    assertThat(fetch(fleet, device, "{}")).isCompletedWithValue(1L);
+    DocId docId = create(device, "on one hub");
+    fleet.await("it has evicted", () -> names(device).size() == 1);
+    fleet.hub.kill();
+    hubB.start();
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThatThrownBy(fetch(fleet, device, "{}")::join)
+        .hasMessageContainingAll("keeper_unreachable", docId.text());
+
+    fleet.hub.start();
+    assertThat(fetch(fleet, device, "{}")).isCompletedWithValue(2L);
+  }
+
+  @Test
   void givenAValueThatTheHubHasWrittenAlike_thenTheDocumentStillReturnsToADeviceThatOnlySends() {
     SimulatedFleet fleet = fleet("- {collection: Reading, evictAfter: 30s, confirmations: 1}");
     SimulatedMember device = fleet.join("pump", "device", Map.of());

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  *     have had a state: it has written to them, or they have left the flow
  * @param next the DocID at which the next page begins; {@code null} at the end
  */
-public record WrittenDocuments(List<ChainHeads> documents, List<DocId> others, @Nullable DocId next) {
+public record WrittenDocuments(
+    List<ChainHeads> documents, List<DocId> others, @Nullable DocId next) {
   /** The greatest number of documents that a request names. */
   public static final int DOCUMENTS_MAX = 256;
 
@@ -132,6 +133,7 @@ public record WrittenDocuments(List<ChainHeads> documents, List<DocId> others, @
 
   /** Decodes a page. Throws a {@code DefraException} if it is malformed. */
   public static WrittenDocuments decode(ByteSource in) {
-    return new WrittenDocuments(ChainCodec.chains(in), in.list(ChainCodec::docId), ChainCodec.end(in));
+    return new WrittenDocuments(
+        ChainCodec.chains(in), in.list(ChainCodec::docId), ChainCodec.end(in));
   }
 }

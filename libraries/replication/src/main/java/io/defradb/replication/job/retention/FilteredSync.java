@@ -4,7 +4,9 @@ import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.EvictionAudit;
 import io.defradb.document.DocId;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -19,9 +21,7 @@ import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.replication.protocol.pull.PullClient;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Fetches the documents that match a filter, evicted documents included. It asks so many keepers
- * that one of them has confirmed each document, or else all that respond. Use an instance once.
+ * that one of them has confirmed each document, or else all that respond. After evictions it also
+ * asks the other connected keepers, because a keeper may have been restored, and fails while the
+ * account has evicted documents that no reachable keeper has. Use an instance once.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // every failure completes the result
 public final class FilteredSync {
@@ -37,7 +39,7 @@ public final class FilteredSync {
   private final CollectionVersion collection;
   private final String filter;
   private final CompletableFuture<Long> result = new CompletableFuture<>();
-  private final Deque<PeerAddresses> sources = new ArrayDeque<>();
+  private final List<PeerAddresses> sources = new ArrayList<>();
   private final List<String> errors = new ArrayList<>();
   private int needed;
 
@@ -46,6 +48,8 @@ public final class FilteredSync {
 
   /** Whether the flows have changed, so that a hub may hide an evicted document from this node. */
   private boolean hasOtherFlows;
+
+  private boolean isAudited;
 
   /** The greatest number of documents that a source has listed; -1 = none has listed all. */
   private long countMax = -1;
@@ -82,17 +86,52 @@ public final class FilteredSync {
   private void nextSource() {
     count = 0;
     isIncomplete = false;
-    if (!sources.isEmpty() && needed > 0 && !result.isDone()) {
-      read(sources.remove(), Bytes.EMPTY);
-    } else if (countMax >= 0) {
-      result.complete(countMax);
-    } else {
+    if (result.isDone()) {
+      return;
+    }
+    PeerAddresses source =
+        sources.stream()
+            .filter(it -> needed > 0 || (hasEvicted && returns.host().isConnected(it.id())))
+            .findFirst()
+            .orElse(null);
+    if (source != null) {
+      sources.remove(source);
+      read(source, Bytes.EMPTY);
+    } else if (countMax < 0) {
       result.completeExceptionally(
           new DefraException(
               ErrorCode.UNAVAILABLE,
               "cannot fetch the documents: "
                   + (errors.isEmpty() ? "no peer is connected" : String.join("; ", errors))));
+    } else if (!hasEvicted) {
+      result.complete(countMax);
+    } else {
+      CompletableFuture.completedFuture(null)
+          .thenComposeAsync(started -> verify(), returns.workers())
+          .whenComplete(
+              (done, failure) -> {
+                if (failure != null) {
+                  result.completeExceptionally(Causes.of(failure));
+                }
+              });
     }
+  }
+
+  /** Waits for the audit, which may connect further keepers, and then reports its findings. */
+  private CompletionStage<Void> verify() {
+    if (!isAudited) {
+      isAudited = true;
+      return returns.retention().audit(collection, needed > 0).thenRun(this::nextSource);
+    }
+    List<String> losses = returns.database().read(it -> EvictionAudit.losses(it, collection));
+    if (!losses.isEmpty()) {
+      throw new DefraException(
+          ErrorCode.UNAVAILABLE,
+          "the result may be incomplete, because no reachable keeper has some evicted documents. The others have arrived. To fetch without this error, acknowledge the entry in the status: "
+              + String.join(" ", losses));
+    }
+    result.complete(countMax);
+    return CompletableFuture.completedFuture(null);
   }
 
   private void read(PeerAddresses source, Bytes position) {
@@ -122,7 +161,9 @@ public final class FilteredSync {
         .whenComplete(this::proceed);
   }
 
-  /** Continues outside the source's flow. Release 1eb69326 lists nothing there, and has no checks. */
+  /**
+   * Continues outside the source's flow. Release 1eb69326 lists nothing there, and has no checks.
+   */
   private void endFlow(PeerAddresses source) {
     if (hasEvicted
         && returns.host().peers().protocols(source.id()).contains(ExchangeProtocol.CHECK_ID)) {

@@ -23,11 +23,14 @@ import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
@@ -47,6 +50,13 @@ public final class KeeperAudit implements ConnectionListener {
 
   /** The connected peers that were not asked yet. */
   private final Set<PeerId> arrived = ConcurrentHashMap.newKeySet();
+
+  /** The collections that the other keepers have confirmed since a keeper was last connected. */
+  private final Map<PeerId, Set<String>> coveredAbsences = new ConcurrentHashMap<>();
+
+  /** Completes at the end of the next run that starts. */
+  private final AtomicReference<CompletableFuture<Void>> nextRun =
+      new AtomicReference<>(new CompletableFuture<>());
 
   /** Whether this node has no keeper, so that connections are no reason to run. */
   private volatile boolean isIdle;
@@ -82,8 +92,49 @@ public final class KeeperAudit implements ConnectionListener {
     request();
   }
 
+  /**
+   * Brings the {@link EvictionAudit#losses} of a collection up to date. It asks the connected
+   * keepers whether they were restored, and waits for an audit if one is due. Writes the store.
+   *
+   * @param areOthersNeeded whether the other keepers may be the only ones with some documents. The
+   *     connected keepers then confirm all documents, once during each absence
+   */
+  CompletionStage<Void> update(CollectionVersion collection, boolean areOthersNeeded) {
+    String id = collection.collectionId();
+    CompletionStage<Boolean> probes = CompletableFuture.completedFuture(false);
+    boolean isUncovered = false;
+    for (String name : database.read(it -> new RetentionRecords(it, collection).currentKeepers())) {
+      PeerAddresses keeper = KeeperClient.parse(name);
+      if (host.isConnected(keeper.id())) {
+        probes = probes.thenCombine(probe(keeper, id), Boolean::logicalOr);
+      } else if (areOthersNeeded) {
+        isUncovered |=
+            coveredAbsences
+                .computeIfAbsent(keeper.id(), any -> ConcurrentHashMap.newKeySet())
+                .add(id);
+      }
+    }
+    if (isUncovered) {
+      ConflictRetry.OWN.commit(
+          database,
+          it -> new RetentionRecords(it, collection).voidConfirmations("a keeper is unreachable"));
+    }
+    return probes.thenComposeAsync(
+        isProbeOpen -> {
+          if (database.read(it -> new RetentionRecords(it, collection).voidCount()) == 0
+              && database.read(it -> EvictionAudit.losses(it, collection)).isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+          }
+          CompletableFuture<Void> ended = Objects.requireNonNull(nextRun.get()).copy();
+          task.requestUrgently(Duration.ZERO);
+          return ended;
+        },
+        workers);
+  }
+
   @Override
   public void identified(Connection connection, Set<String> protocols) {
+    coveredAbsences.remove(connection.remotePeer());
     if (!isIdle && protocols.contains(KeeperRequest.PROTOCOL)) {
       arrived.add(connection.remotePeer());
       task.requestUrgently(Duration.ZERO);
@@ -91,7 +142,10 @@ public final class KeeperAudit implements ConnectionListener {
   }
 
   private CompletionStage<Outcome> run() {
-    return probeArrived()
+    CompletableFuture<Void> ended =
+        Objects.requireNonNull(nextRun.getAndSet(new CompletableFuture<>()));
+    return CompletableFuture.completedFuture(null)
+        .thenCompose(started -> probeArrived())
         .thenComposeAsync(
             isProbeOpen -> {
               CompletionStage<Boolean> all = CompletableFuture.completedFuture(isProbeOpen);
@@ -104,6 +158,7 @@ public final class KeeperAudit implements ConnectionListener {
               return all;
             },
             workers)
+        .whenComplete((isRepeated, failure) -> ended.complete(null))
         .thenApply(isRepeated -> isRepeated ? Outcome.RETRY : Outcome.DONE);
   }
 

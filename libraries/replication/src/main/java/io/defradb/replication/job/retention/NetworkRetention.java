@@ -83,6 +83,11 @@ public record NetworkRetention(
   }
 
   @Override
+  public CompletionStage<Void> audit(CollectionVersion collection, boolean areOthersNeeded) {
+    return keeperAudit.update(collection, areOthersNeeded);
+  }
+
+  @Override
   public List<Hold> holds(Transaction transaction, CollectionVersion collection) {
     List<Hold> holds = new ArrayList<>();
     for (PeerId peer : replicators.awaitedPeers(transaction)) {
