@@ -141,6 +141,25 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenAnEditOfATaskThatANewFilterExcludes_whenTheHubMovesItIn_thenItArrivesAtOnce() {
+    DocId task = create(hub, "Task", "{'site':'north'}");
+    settle();
+    SimulatedFleet.apply(
+        hub,
+        YAML.replace("both, filter: \"site = ${label.site}", "both, filter: \"site = 'south'"));
+    settle();
+    update(north, "Task", task, "{'text':'done'}");
+    settle();
+    assertThat(entries()).hasSize(1);
+
+    update(hub, "Task", task, "{'site':'south'}");
+    fleet.run(Duration.ofSeconds(3));
+
+    assertThat(hub.replica().state().get("Task").toString()).contains("done");
+    assertThat(entries()).isEmpty();
+  }
+
+  @Test
   void givenAnAcknowledgedEditWithoutAFlowUp_whenTheDocumentChangesAgain_thenItIsShownAgain() {
     DocId price = create(hub, "Price", "{'text':'1'}");
     awaitEntries();

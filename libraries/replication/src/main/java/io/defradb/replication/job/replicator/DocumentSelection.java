@@ -183,10 +183,16 @@ final class DocumentSelection {
     }
     SentDocument last = SentDocuments.find(transaction.local(), peer, id, docId.text());
     Origin fromPeer = new Origin.Remote(String.valueOf(peer));
-    return (last == null || !last.isUpdated())
-        && heads.stream()
-            .flatMap(head -> commits.entry(head).stream())
-            .anyMatch(head -> !head.origin().equals(fromPeer))
+    List<Cid> others =
+        heads.stream()
+            .filter(
+                head -> commits.entry(head).filter(it -> !it.origin().equals(fromPeer)).isPresent())
+            .toList();
+    if (last != null && last.isUpdated()) {
+      // The record stays if a narrower flow or a new label has excluded the document.
+      return !haveMatched(id, others);
+    }
+    return !others.isEmpty()
         && (hasEntered
             || recipient.hasLeftFlow(transaction, id, state.filter(id), docId, state.position(id)));
   }
@@ -200,15 +206,18 @@ final class DocumentSelection {
       return earlier;
     }
     String collectionId = transaction.commits().collectionOf(docId).orElse("");
+    return haveMatched(collectionId, earlier) ? earlier : current;
+  }
+
+  /** Returns whether the log shows that a document was within its filter after each commit. */
+  private boolean haveMatched(String collectionId, List<Cid> commits) {
     CollectionFilter filter = state.filters().get(collectionId);
     CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
     return filter == null
-            || filter.isRemoved()
-            || collection == null
-            || earlier.stream()
-                .allMatch(head -> matcher.matchedAfter(transaction, collection, filter, head))
-        ? earlier
-        : current;
+        || filter.isRemoved()
+        || collection == null
+        || commits.stream()
+            .allMatch(commit -> matcher.matchedAfter(transaction, collection, filter, commit));
   }
 
   /** Returns the documents whose changes the peer receives from now on. */
