@@ -18,6 +18,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.replication.service.PeerNetwork;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -85,6 +86,7 @@ final class Reporter {
   MemberReport current(FleetState state) {
     FlowStatus status = flows.status();
     List<String> problems = new ArrayList<>(ownProblems(state));
+    problems.addAll(departedTypes(state));
     tasks.poll();
     tasks.problem().ifPresent(problems::add);
     List<String> waiting = new ArrayList<>();
@@ -123,6 +125,28 @@ final class Reporter {
         problems,
         notes,
         account(status));
+  }
+
+  /** Returns a sentence for each shared type that has lost its described form since the rollout. */
+  private List<String> departedTypes(FleetState state) {
+    if (!follower.hasFollowed(state)) {
+      return List.of();
+    }
+    List<CollectionVersion> active = links.database().read(it -> it.catalog().active());
+    return state.description().orElseThrow().definitions().active().stream()
+        .filter(type -> active.stream().noneMatch(local -> covers(local, type)))
+        .map(
+            type ->
+                "the shared type "
+                    + type.name()
+                    + " was dropped or deactivated, or its active version lacks a field; restart"
+                    + " this member, and then run `defradb fleet check --repair`")
+        .toList();
+  }
+
+  private static boolean covers(CollectionVersion local, CollectionVersion type) {
+    return local.collectionId().equals(type.collectionId())
+        && type.schema().fields().stream().allMatch(it -> local.field(it.name()).isPresent());
   }
 
   /**

@@ -3,11 +3,13 @@ package io.defradb.fleet.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
+import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
@@ -88,6 +90,20 @@ class FleetStatusTest {
   private void lose(SimulatedMember node) {
     create(node, "Part", "{\"sku\":\"lost-" + losses++ + "\"}");
     lose(node, "Part");
+  }
+
+  @Test
+  void givenASharedType_whenAHubDropsIt_thenTheHubIsFailingUntilItRestarts() {
+    ConflictRetry.OWN.commit(
+        hub.replica().database(),
+        it -> new CollectionEditor().remove(it, Principal.NODE, List.of("Part"), true));
+
+    awaitAtBothHubs("hub-a", State.FAILING);
+    assertThat(report(hub, "hub-a").problems()).anyMatch(it -> it.contains("shared type Part"));
+
+    hub.kill();
+    hub.start();
+    awaitAtBothHubs("hub-a", State.OK);
   }
 
   @Test
