@@ -260,22 +260,23 @@ final class ReplicatorProblems {
                         .markers()
                         .of(it.collectionId(), new DocId(problem.docId()))
                         .eviction())
-            .filter(
-                marker ->
-                    Stream.concat(marker.heads().stream(), marker.ancestors().stream())
-                        .anyMatch(cid -> cid.toString().equals(problem.commit())))
+            .filter(marker -> commit(problem).filter(marker::contains).isPresent())
             .isPresent();
   }
 
   static boolean hasCommit(Problem problem, Transaction transaction) {
+    return commit(problem).filter(cid -> transaction.merger().isApplied(cid)).isPresent();
+  }
+
+  /** Returns the commit that a peer has named; empty if it has named none, or no valid CID. */
+  private static Optional<Cid> commit(Problem problem) {
     try {
-      return !problem.commit().isEmpty()
-          && transaction.merger().isApplied(Cid.fromText(problem.commit()));
+      return Optional.of(problem.commit()).filter(text -> !text.isEmpty()).map(Cid::fromText);
     } catch (DefraException failure) {
       if (failure.code() != ErrorCode.INVALID_CID) {
         throw failure;
       }
-      return false;
+      return Optional.empty();
     }
   }
 
