@@ -8,13 +8,14 @@ import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Violation;
 import io.defradb.simulation.world.World;
 import io.defradb.simulation.world.Write;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Runs {@code fleet check} in a settled world. It must report each write that is missing within a
  * flow, and no document of which everything has arrived. It may be unable to verify what a hub has
- * forgotten.
+ * forgotten. It must report a listed hub that has died and was not replaced.
  */
 record CheckAgreement(World world, Verdict verdict) {
   private static final String RULE = "fleet check disagrees with the judge";
@@ -24,10 +25,22 @@ record CheckAgreement(World world, Verdict verdict) {
     var request = new FleetCheck.Request(List.of(), Map.of(), List.of(), false, 100);
     FleetCheck check = world.await(hub.fleet().check(request)).join();
     world.trace.remark("fleet check at %s finds %s", hub, check.result());
-    check.comparisons().forEach(this::requireJustified);
+    List<String> absent = new ArrayList<>(world.setup.hubs);
+    world.hubs().forEach(it -> absent.remove(it.name));
+    absent.forEach(name -> requireUnverified(name, check));
+    check.comparisons().stream()
+        .filter(it -> !absent.contains(it.member()))
+        .forEach(this::requireJustified);
     verdict.missing().stream()
         .filter(write -> isWithinFlow(write) && !isReleased(write))
         .forEach(write -> requireReported(write, check));
+  }
+
+  private static void requireUnverified(String hub, FleetCheck check) {
+    if (check.comparisons().stream()
+        .noneMatch(it -> it.member().equals(hub) && it.result() == FleetCheck.Result.UNVERIFIED)) {
+      throw new Violation(RULE, "it misses that " + hub + " is absent");
+    }
   }
 
   private void requireJustified(FleetCheck.Comparison comparison) {
