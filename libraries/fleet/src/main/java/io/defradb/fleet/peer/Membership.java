@@ -105,8 +105,9 @@ public record Membership(
   }
 
   /**
-   * Returns the highest number of a description that this hub or one of its devices follows.
-   * Reports count only after a hub was revoked, because this hub gets all other descriptions.
+   * Returns the highest number of a description that this hub or one of its devices follows. A
+   * rival of this hub's description counts as its successor. Devices count only after a hub was
+   * revoked, because this hub gets all other descriptions.
    */
   public long highestDescriptionNumber(FleetState state) {
     long own = state.descriptionNumber();
@@ -115,8 +116,8 @@ public record Membership(
     }
     return registry.all().stream()
         .map(device -> device.member().peer())
-        .filter(peer -> !state.isRevoked(peer))
-        .mapToLong(peer -> reportedDescription(state, peer))
+        .filter(peer -> !state.isRevoked(peer) && hasOtherDescription(state, peer))
+        .mapToLong(peer -> Math.max(own + 1, reportedDescription(state, peer)))
         .filter(number -> number <= own + LOST_DESCRIPTIONS_MAX)
         .reduce(own, Math::max);
   }

@@ -82,7 +82,7 @@ public record Rollout(Database database, boolean movesDocuments) {
 
   /**
    * Prepares a description like {@link #prepare(String, Description, Principal)}, with a given
-   * number.
+   * number. A number that skips others replaces their descriptions, even if the file is unchanged.
    */
   public Prepared prepare(
       String yaml, @Nullable Description current, long number, Principal caller) {
@@ -125,6 +125,9 @@ public record Rollout(Database database, boolean movesDocuments) {
       }
       steps.addAll(DefinitionSteps.between(before, adopted, after));
       steps.addAll(LayoutSteps.between(current == null ? null : current.layout(), layout));
+      if (current != null && number > current.number() + 1) {
+        steps.add("Replace a description that a device follows and this hub lacks.");
+      }
       if (current != null && steps.isEmpty()) {
         return new Prepared(new Plan(name, current.number(), steps, List.of(), warnings), current);
       }

@@ -129,7 +129,7 @@ record StatusView(
     }
     if (membership.hasOtherDescription(state, peer)) {
       delays.add(
-          "it follows a description that this hub lacks; if a revoked hub has signed it, apply the newest file, with a change if the plan has no steps");
+          "it follows a description that this hub lacks; if a revoked hub has signed it, apply the newest file");
     }
     Health health =
         Health.of(state, !presences.isEmpty(), report, membership.acknowledged(peer), delays);

@@ -244,6 +244,26 @@ class DescriptionOrderTest {
   }
 
   @Test
+  void givenADescriptionOfADeadHubOnADevice_whenTheUnchangedFileIsApplied_thenItReplacesThatOne() {
+    SimulatedMember dead = fleet.joinHub("hub-b");
+    SimulatedMember pump = fleet.join("pump", "", Map.of());
+    hub.kill();
+    apply(dead, file("", ""));
+    fleet.await("the device has it", () -> report(pump).description() == 2);
+    dead.kill();
+    pump.kill();
+    hub.start();
+    hub.fleet().revoke("hub-b", true, Confirmation.GIVEN);
+    pump.start();
+    fleet.run(Duration.ofSeconds(30));
+
+    assertThat(apply(hub, file("", PRICES)).steps()).singleElement().asString().contains("Replace");
+
+    fleet.awaitState(hub, "pump", State.OK);
+    assertThat(apply(hub, file("", PRICES)).steps()).isEmpty();
+  }
+
+  @Test
   void givenAReportOfADescriptionThatNoHubHasSigned_thenTheNextNumberIgnoresIt() {
     SimulatedMember pump = fleet.join("pump", "", Map.of());
     pump.kill();

@@ -29,7 +29,7 @@ record CheckAgreement(World world, Verdict verdict) {
     world.hubs().forEach(it -> absent.remove(it.name));
     absent.forEach(name -> requireUnverified(name, check));
     check.comparisons().stream()
-        .filter(it -> !absent.contains(it.member()))
+        .filter(it -> !absent.contains(it.member()) && !isInterruptedBySwitch(it))
         .forEach(this::requireJustified);
     verdict.missing().stream()
         .filter(write -> isWithinFlow(write) && !isReleased(write))
@@ -41,6 +41,17 @@ record CheckAgreement(World world, Verdict verdict) {
         .noneMatch(it -> it.member().equals(hub) && it.result() == FleetCheck.Result.UNVERIFIED)) {
       throw new Violation(RULE, "it misses that " + hub + " is absent");
     }
+  }
+
+  /** A device returns to its preferred hub at any time, and then closes the other connection. */
+  private boolean isInterruptedBySwitch(FleetCheck.Comparison comparison) {
+    return comparison.report().unverified().stream()
+            .anyMatch(it -> it.cause() == CheckReport.Unverified.Cause.FAILED)
+        && world
+            .devices()
+            .filter(device -> device.name.equals(comparison.member()))
+            .flatMap(device -> world.operator.row(device, device).stream())
+            .anyMatch(own -> !own.hub().isEmpty() && !own.hub().equals(comparison.hub()));
   }
 
   private void requireJustified(FleetCheck.Comparison comparison) {

@@ -9,7 +9,7 @@ import io.defradb.fleet.MemberStatus;
 import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Type;
 import io.defradb.simulation.world.World;
-import java.util.Objects;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -32,17 +32,22 @@ public record Statuses(World world) {
         .anyMatch(it -> it.samples().contains(docId.text()) || it.count() > it.samples().size());
   }
 
-  /** Returns whether the status of every hub has a problem or note with a word. */
+  /** Returns whether the status of every hub has a finding, problem or note with a word. */
   public boolean mentions(String word) {
     return world
         .hubs()
         .allMatch(
             hub ->
                 hub.fleet().status().orElseThrow().members().stream()
-                    .map(MemberStatus::report)
-                    .filter(Objects::nonNull)
-                    .flatMap(it -> Stream.concat(it.problems().stream(), it.notes().stream()))
+                    .flatMap(Statuses::texts)
                     .anyMatch(text -> text.contains(word)));
+  }
+
+  private static Stream<String> texts(MemberStatus row) {
+    MemberReport report = row.report();
+    return report == null
+        ? row.findings().stream()
+        : Stream.of(row.findings(), report.problems(), report.notes()).flatMap(List::stream);
   }
 
   boolean isOk(Member hub, Member member) {
