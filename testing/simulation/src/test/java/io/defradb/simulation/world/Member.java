@@ -2,7 +2,6 @@ package io.defradb.simulation.world;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogImage;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.HistoryCut;
 import io.defradb.document.DocId;
@@ -182,6 +181,7 @@ public final class Member {
     for (LogEntry entry : node.replica().log(journal.position())) {
       if (!journal.add(entry)
           && !revealsFields(entry)
+          && !setsTotal(entry)
           && !mayBeginAgain(entry)
           && !mayBeUnrecognized(entry)) {
         throw new Violation("a feed repeats an event", this + " logs " + entry);
@@ -209,6 +209,30 @@ public final class Member {
             .anyMatch(type -> entry.fields().stream().allMatch(type::canBeLate));
   }
 
+  /**
+   * Returns whether an entry only takes a counter to the total of a summary without a new update.
+   * It names the last commit, and has no signer because no signature covers the total.
+   */
+  private boolean setsTotal(LogEntry entry) {
+    try (Transaction transaction = node.replica().database().begin(true)) {
+      return entry.signer() == null
+          && transaction.commits().isCut(entry.docId())
+          && world.setup.types.stream()
+              .anyMatch(type -> entry.fields().stream().allMatch(type::isIntCounter))
+          && !changedFields(transaction, entry).orElse(Set.of()).isEmpty();
+    }
+  }
+
+  /** Returns the fields whose values an entry has changed; empty if the log has no values of it. */
+  private static Optional<Set<String>> changedFields(Transaction transaction, LogEntry entry) {
+    return transaction
+        .log()
+        .image(entry.seq())
+        .map(image -> image.changed() == null ? image.after() : image.changed())
+        .map(Map::keySet)
+        .or(() -> entry.isDeleted() ? Optional.of(Set.of()) : Optional.empty());
+  }
+
   /** Returns whether a device may have given up an evicted document, because a hub has lost it. */
   private boolean mayBeginAgain(LogEntry entry) {
     return !isHub && world.setup.evictAfterSeconds > 0 && mayHubHaveLost(entry.docId());
@@ -224,12 +248,7 @@ public final class Member {
       return !isHub
           && (mayHubHaveLost(entry.docId()) || world.setup.confirmations == 1)
           && transaction.commits().isCut(entry.docId())
-          && transaction
-              .log()
-              .image(entry.seq())
-              .map(LogImage::changed)
-              .filter(Map::isEmpty)
-              .isPresent();
+          && changedFields(transaction, entry).filter(Set::isEmpty).isPresent();
     }
   }
 

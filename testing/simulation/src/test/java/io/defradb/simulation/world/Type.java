@@ -71,6 +71,10 @@ public final class Type {
     return isAdded(field) || isProtected(field);
   }
 
+  boolean isIntCounter(String field) {
+    return fields.getOrDefault(field, "").startsWith("Int @crdt");
+  }
+
   public boolean isProtected(String field) {
     return fields.getOrDefault(field, "").contains("@permission");
   }
