@@ -99,6 +99,8 @@ final class RestoreCommand {
           "Warning: peers that have the undone changes send them back. Source connectors need a"
               + " new snapshot. Types, rights, materialized views and the positions of sinks are those of the backup.");
     }
+    err.println(
+        "Rights and fleet members that were revoked after the backup are valid again, until a peer returns the revocation or you repeat it.");
     err.println("The node is restored. Start it only when the original node has stopped.");
   }
 }

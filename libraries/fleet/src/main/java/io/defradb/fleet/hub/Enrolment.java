@@ -298,7 +298,7 @@ public final class Enrolment {
 
     if (state.isRevoked(member.peer())
         && !keepsCommits
-        && !state.revocations().isNew(new Revocation(member.peer(), member.did(), true))) {
+        && state.revocations().records().find(member.peer()).orElseThrow().value().keepsCommits()) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "the member is revoked already, and its commits are kept");
     }
@@ -311,7 +311,7 @@ public final class Enrolment {
   public synchronized void revoke(Member member, boolean keepsCommits) {
     requireRevocable(member, keepsCommits);
     FleetState state = records.require();
-    var revocation = new Revocation(member.peer(), member.did(), keepsCommits);
+    var revocation = new Revocation(member.peer(), member.did(), keepsCommits, clock.instant());
     // A hub's revocation has no effect until the charter changes, so a crash in between is
     // harmless.
     SignedRecord record =

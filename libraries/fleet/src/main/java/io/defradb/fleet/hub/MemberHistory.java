@@ -3,11 +3,15 @@ package io.defradb.fleet.hub;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.libp2p.peer.PeerId;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param acknowledged the IDs of the entries of its account that operators have acknowledged, each
  *     with the time
  * @param contact the last report of a hub; {@code null} for other members
+ * @param lateContact until when it was connected to a hub after its revocation; {@code null} if it
+ *     is not known to have been
  */
 public record MemberHistory(
     PeerId peer,
@@ -27,7 +33,8 @@ public record MemberHistory(
     List<Grant> grants,
     long recordedUntil,
     Map<String, Instant> acknowledged,
-    RegisteredDevice.@Nullable Contact contact) {
+    RegisteredDevice.@Nullable Contact contact,
+    @Nullable Instant lateContact) {
   static final long CLOSED = Long.MAX_VALUE;
 
   /** Only the newest acknowledgements are kept. It exceeds the number of entries in a report. */
@@ -48,22 +55,33 @@ public record MemberHistory(
 
   /** Returns a record that says nothing but the name. */
   public static MemberHistory of(PeerId peer, String name) {
-    return new MemberHistory(peer, name, List.of(), 0, Map.of(), null);
+    return new MemberHistory(peer, name, List.of(), 0, Map.of(), null, null);
   }
 
   MemberHistory withGrants(List<Grant> granted, long until) {
-    return new MemberHistory(peer, name, granted, until, acknowledged, contact);
+    return new MemberHistory(peer, name, granted, until, acknowledged, contact, lateContact);
   }
 
   /** Returns a record with these acknowledgements in place of its own. */
   public MemberHistory withAcknowledged(Collection<String> ids, Instant now) {
     Map<String, Instant> times = new TreeMap<>();
     ids.forEach(id -> times.put(id, Instant.ofEpochSecond(now.getEpochSecond())));
-    return new MemberHistory(peer, name, grants, recordedUntil, times, contact);
+    return new MemberHistory(peer, name, grants, recordedUntil, times, contact, lateContact);
   }
 
   public MemberHistory withContact(RegisteredDevice.Contact last) {
-    return new MemberHistory(peer, name, grants, recordedUntil, acknowledged, last);
+    return new MemberHistory(peer, name, grants, recordedUntil, acknowledged, last, lateContact);
+  }
+
+  public MemberHistory withLateContact(Instant until) {
+    return new MemberHistory(
+        peer,
+        name,
+        grants,
+        recordedUntil,
+        acknowledged,
+        contact,
+        until.truncatedTo(ChronoUnit.SECONDS));
   }
 
   /** Returns whether the grants are all that the member has had, up to a description. */
@@ -80,7 +98,11 @@ public record MemberHistory(
         Grant.union(grants, other.grants),
         Math.max(recordedUntil, other.recordedUntil),
         times,
-        RegisteredDevice.Contact.newer(contact, other.contact));
+        RegisteredDevice.Contact.newer(contact, other.contact),
+        Stream.of(lateContact, other.lateContact)
+            .filter(Objects::nonNull)
+            .max(Comparator.naturalOrder())
+            .orElse(null));
   }
 
   /** Decodes a record. */
@@ -92,7 +114,8 @@ public record MemberHistory(
         fields.list("grants", Fields.class).stream().map(Grant::of).toList(),
         fields.number("until"),
         acknowledged.keys().stream().collect(Collectors.toMap(id -> id, acknowledged::time)),
-        fields.optional("contact", RegisteredDevice.Contact::of));
+        fields.optional("contact", RegisteredDevice.Contact::of),
+        fields.has("late") ? fields.time("late") : null);
   }
 
   /** Encodes the record. */
@@ -105,6 +128,7 @@ public record MemberHistory(
         .put("grants", grants.stream().map(Grant::toFields).toList())
         .put("until", recordedUntil)
         .put("acknowledged", times)
-        .put("contact", contact == null ? null : contact.toFields());
+        .put("contact", contact == null ? null : contact.toFields())
+        .put("late", lateContact);
   }
 }

@@ -55,6 +55,9 @@ public final class HelloProtocol
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final int WARNINGS_PER_MINUTE = 10;
 
+  /** The longest time for which a hub that starts lets devices wait for the other hubs' records. */
+  private static final Duration CATCH_UP_TIME = Duration.ofSeconds(3);
+
   /** The time in which a rejected peer can read the reason. */
   private static final Duration LINGER = Duration.ofSeconds(3);
 
@@ -66,6 +69,9 @@ public final class HelloProtocol
 
   /** The verdicts of inbound connections whose hello has not arrived. */
   private final Map<Connection, CompletableFuture<Void>> expected = new ConcurrentHashMap<>();
+
+  /** A hub responds to the hellos of devices only when this is complete. */
+  private final CompletableFuture<Void> informed = new CompletableFuture<>();
 
   private volatile @Nullable Join join;
   private volatile @Nullable Offer offer;
@@ -96,6 +102,18 @@ public final class HelloProtocol
 
     host.listen(this);
     host.guard(this);
+  }
+
+  /**
+   * Lets a hub admit devices once it has asked the other hubs, which may have revoked a device
+   * while it was down or after its backup. Call it once, at the start.
+   */
+  public void admitDevicesAfter(List<CompletableFuture<Void>> requests) {
+    CompletableFuture.allOf(requests.toArray(CompletableFuture[]::new))
+        .whenComplete((done, failure) -> informed.complete(null));
+    if (!informed.isDone()) {
+      membership.host().loop().schedule(CATCH_UP_TIME, () -> informed.complete(null));
+    }
   }
 
   /** Redeems a token on the next connection to its hub, and admits no other peer until then. */
@@ -272,6 +290,12 @@ public final class HelloProtocol
 
   @Override
   public CompletionStage<Bytes> respond(Attempt attempt, Fields hello) {
+    return isHub(membership.host().id()) && !isHub(attempt.connection.remotePeer())
+        ? informed.thenCompose(done -> judge(attempt, hello))
+        : judge(attempt, hello);
+  }
+
+  private CompletionStage<Bytes> judge(Attempt attempt, Fields hello) {
     return CompletableFuture.supplyAsync(
         () -> {
           try {

@@ -8,6 +8,7 @@ import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.FairShareLimiter;
+import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.Check;
@@ -124,6 +125,21 @@ public final class RecordExchange
     return () -> session.isCurrent(request, Inventory.of(membership.records().require()));
   }
 
+  /** Connects to a member, and completes when this node has the records that the member had. */
+  public CompletionStage<Void> catchUp(PeerAddresses member) {
+    return membership
+        .host()
+        .connect(member)
+        .thenCompose(
+            connection ->
+                membership
+                    .sessions()
+                    .of(connection)
+                    .filter(session -> session.pulls(Inventory.of(membership.records().require())))
+                    .map(session -> session.firstResponse)
+                    .orElse(CompletableFuture.completedFuture(null)));
+  }
+
   private void updateHubs() {
     membership
         .records()
@@ -171,6 +187,7 @@ public final class RecordExchange
                 onAcknowledgement.accept(Set.copyOf(fields.list("acknowledged", String.class)));
               }
               messages.accept(session, request, fields);
+              session.firstResponse.complete(null);
               updateHubs();
               return Outcome.AGAIN;
             },

@@ -9,6 +9,7 @@ import io.defradb.schedule.Task;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,9 @@ final class Session {
 
   /** The devices that are connected to the peer, if both nodes are hubs. */
   final Map<PeerId, Presence> presences = new ConcurrentHashMap<>();
+
+  /** Completes when this node has applied the peer's first response. */
+  final CompletableFuture<Void> firstResponse = new CompletableFuture<>();
 
   /** The peer's certificate; {@code null} if the peer is a hub. */
   volatile @Nullable Signed<Certificate> certificate;
@@ -138,7 +142,7 @@ final class Session {
     return remote.hasNewerDescriptionThan(own);
   }
 
-  private boolean pulls(Inventory own) {
+  synchronized boolean pulls(Inventory own) {
     return remote.mayOffer(own) && !remote.equals(pulled);
   }
 

@@ -59,6 +59,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   private final StatusView view;
   private final ReportRefresh refresh;
   private final LateCommits lateCommits;
+  private final LateContacts lateContacts;
   private final HubVisits visits;
   private final AtomicBoolean isActive = new AtomicBoolean();
   private final Task updates;
@@ -105,6 +106,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     acknowledgements = new MemberAcknowledgements(membership, exchange, links);
     refresh = new ReportRefresh(membership, exchange);
     lateCommits = new LateCommits(links.database(), membership.registry(), exchange);
+    lateContacts = new LateContacts(membership, links);
     visits = new HubVisits(links.host(), flows, links.scheduler());
     updates =
         links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
@@ -162,6 +164,12 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
 
   void start() {
     isStarted = true;
+    asHub().ifPresent(lateContacts::examine);
+    hello.admitDevicesAfter(
+        asHub().stream()
+            .flatMap(FlowPlans::otherHubs)
+            .map(hub -> exchange.catchUp(hub).toCompletableFuture())
+            .toList());
     if (isActive()) {
       Optional.ofNullable(joining).ifPresent(Joining::dialNow);
       rejoining.start();
@@ -175,7 +183,12 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     onUpdate = listener;
   }
 
+  private Optional<FleetState> asHub() {
+    return membership.records().state().filter(FleetState::isHub);
+  }
+
   private void recordsChanged() {
+    asHub().ifPresent(lateContacts::examine);
     hello.recheck();
     exchange.update();
     queueUpdate();
@@ -219,7 +232,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
 
   private void tick() {
     hello.recheck();
-    Optional<FleetState> asHub = membership.records().state().filter(FleetState::isHub);
+    Optional<FleetState> asHub = asHub();
     asHub.ifPresent(state -> exchange.watchCongestion());
     exchange.update();
     membership.registry().save();
@@ -270,6 +283,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   public void close() {
     updates.close();
     ticks.close();
+    lateContacts.close();
     rejoining.close();
     Optional.ofNullable(joining).ifPresent(attempt -> attempt.admitted().cancel(false));
     flows.close();

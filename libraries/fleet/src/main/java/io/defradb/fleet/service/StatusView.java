@@ -133,6 +133,16 @@ record StatusView(
     }
     Health health =
         Health.of(state, !presences.isEmpty(), report, membership.acknowledged(peer), delays);
+    List<String> findings = new ArrayList<>(health.findings());
+    membership
+        .registry()
+        .history(peer)
+        .map(MemberHistory::lateContact)
+        .map(
+            until ->
+                "after its revocation, it could read and write at a hub that did not know of it, until "
+                    + until)
+        .ifPresent(findings::add);
     MemberStatus.State summary;
     if (state.isRevoked(peer)) {
       summary = MemberStatus.State.REVOKED;
@@ -159,7 +169,7 @@ record StatusView(
             : membership.clock().instant(),
         device.map(each -> each.certificate().expiry()).orElse(null),
         health.report(),
-        health.findings());
+        findings);
   }
 
   /** Returns a sentence if the last report says nothing about a connected member's present. */
@@ -174,7 +184,10 @@ record StatusView(
         : Optional.empty();
   }
 
-  /** Adds the revoked hubs whose last reports have entries that are not acknowledged. */
+  /**
+   * Adds the revoked hubs whose last reports have entries that are not acknowledged, or that had
+   * late contacts.
+   */
   private void addFormerHubs(FleetState state, List<MemberStatus> members) {
     for (MemberHistory history : membership.registry().histories()) {
       if (history.contact() != null && state.isRevoked(history.peer())) {
@@ -186,10 +199,13 @@ record StatusView(
                 isTaken ? name + "~" + Roster.suffix(history.peer()) : name,
                 new Member(name, history.peer(), "", Hub.ROLE, Map.of()),
                 List.of());
-        Optional.ofNullable(former.report())
-            .map(MemberReport::account)
-            .filter(account -> !account.entries().isEmpty())
-            .ifPresent(account -> members.add(former));
+        if (history.lateContact() != null
+            || Optional.ofNullable(former.report())
+                .map(MemberReport::account)
+                .filter(account -> !account.entries().isEmpty())
+                .isPresent()) {
+          members.add(former);
+        }
       }
     }
   }

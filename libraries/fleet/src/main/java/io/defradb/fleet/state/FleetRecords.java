@@ -249,7 +249,7 @@ public final class FleetRecords {
       Signed<Revocation> next = Signed.decode(record, Revocation::decode);
       if (base.revocations().isNew(next.value())
           && charter.isSignedByHub(record, SignedRecord.Kind.REVOCATION)) {
-        found.merge(next.value().peer(), next, (a, b) -> a.value().keepsCommits() ? a : b);
+        found.merge(next.value().peer(), next, (a, b) -> b.value().prevailsOver(a.value()) ? b : a);
       }
     }
     return List.copyOf(found.values());

@@ -45,7 +45,7 @@ public final class Revocations {
   public boolean isNew(Revocation revocation) {
     return records
         .find(revocation.peer())
-        .map(known -> revocation.keepsCommits() && !known.value().keepsCommits())
+        .map(known -> revocation.prevailsOver(known.value()))
         .orElse(true);
   }
 

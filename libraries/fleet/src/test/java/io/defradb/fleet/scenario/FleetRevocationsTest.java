@@ -10,13 +10,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
 import io.defradb.acp.StaffPolicy;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.MemberChange;
+import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.Warning;
 import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -161,5 +165,106 @@ class FleetRevocationsTest {
 
     assertThat(dial).isCompletedExceptionally();
     assertThat(revoked.fleet().status().orElseThrow().rejectedConnections()).isEqualTo(before);
+  }
+
+  /** A fleet in which hub-a, which is down, has lost the revocation of a device that is down. */
+  private static final class LostRevocation {
+    final SimulatedFleet fleet =
+        new SimulatedFleet(
+            1, YAML.replace("  - name: hub-a\n", "  - name: hub-a\n  - name: hub-b\n"));
+    final SimulatedMember hub = fleet.hub;
+    final SimulatedMember otherHub = fleet.joinHub("hub-b");
+    final SimulatedMember device = fleet.join("device", "device", Map.of());
+
+    LostRevocation() {
+      write(device, "before");
+      fleet.run(Duration.ofSeconds(10));
+      SimulatedDisk.Copy backup = hub.disk().copy();
+      fleet.run(Duration.ofMinutes(20)); // hub-b then has more contacts than the backup
+      device.kill();
+      hub.fleet().revoke("device", false, Confirmation.GIVEN);
+      fleet.awaitState(otherHub, "device", State.REVOKED);
+      hub.kill();
+      hub.disk().restore(backup);
+      fleet.run(Duration.ofSeconds(10));
+    }
+
+    List<String> findings(SimulatedMember viewer) {
+      return SimulatedFleet.find(viewer, "device").orElseThrow().findings();
+    }
+  }
+
+  private static DocId write(SimulatedMember node, String text) {
+    return node.replica().create("Other", "{\"text\":\"" + text + "\"}", EncryptionChoice.NONE);
+  }
+
+  private static boolean has(SimulatedMember node, DocId docId) {
+    return node.replica().database().read(it -> it.commits().heads(docId).isPresent());
+  }
+
+  @Test
+  void givenAHubThatKnowsARevocation_whenARestoredHubStarts_thenItNeverAdmitsTheDevice() {
+    var lost = new LostRevocation();
+    lost.device.start();
+    DocId forged = write(lost.device, "forged");
+
+    lost.hub.start();
+    var dial = lost.device.host().connect(lost.hub.addresses()).toCompletableFuture();
+    lost.fleet.run(Duration.ofMinutes(1));
+
+    assertThat(dial).isCompletedExceptionally();
+    assertThat(has(lost.hub, forged)).isFalse();
+    assertThat(lost.findings(lost.hub)).isEmpty();
+    assertThat(lost.hub.replication().warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"connected", "gone", "restarted", "revoked again"})
+  void givenARevokedDeviceAtARestoredHub_whenTheRevocationReturns_thenItsAccessIsReported(
+      String then) {
+    var lost = new LostRevocation();
+    lost.otherHub.kill();
+    lost.hub.start();
+    lost.device.start();
+    DocId forged = write(lost.device, "forged");
+    lost.fleet.await("the hub has the write", () -> has(lost.hub, forged));
+    if (!then.equals("connected")) {
+      lost.device.stop();
+      lost.fleet.run(Duration.ofSeconds(10));
+    }
+    if (then.equals("restarted")) {
+      lost.hub.kill();
+      lost.hub.start();
+    } else if (then.equals("revoked again")) {
+      lost.hub.fleet().revoke("device", false, Confirmation.GIVEN);
+    }
+
+    lost.otherHub.start();
+    lost.fleet.run(Duration.ofMinutes(1));
+
+    for (SimulatedMember hub : List.of(lost.hub, lost.otherHub)) {
+      assertThat(lost.findings(hub)).singleElement().asString().contains("after its revocation");
+    }
+    Warning warning = lost.hub.replication().warnings().get(0);
+    assertThat(warning.cause()).isEqualTo("after_revocation");
+    assertThat(warning.samples()).containsExactly(forged.text());
+    lost.hub.fleet().acknowledge("hub-a", Set.of(warning.id()));
+    lost.hub.stop();
+    lost.hub.start();
+    lost.fleet.run(Duration.ofMinutes(1));
+    assertThat(lost.hub.replication().warnings()).isEmpty();
+  }
+
+  @Test
+  void givenAConnectedDevice_whenItIsRevoked_thenNoLateAccessIsReported() {
+    var plants = new SimulatedFleet(1, SiteReadings.YAML);
+    plants.join("revoked", "", SiteReadings.NORTH);
+    plants.hub.fleet().revoke("revoked", true, Confirmation.GIVEN);
+    plants.run(Duration.ofMinutes(1));
+    plants.hub.stop();
+    plants.hub.start();
+    plants.run(Duration.ofMinutes(1));
+
+    assertThat(SimulatedFleet.find(plants.hub, "revoked").orElseThrow().findings()).isEmpty();
   }
 }

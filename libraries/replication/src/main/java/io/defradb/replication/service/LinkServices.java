@@ -6,6 +6,7 @@ import io.defradb.db.account.AccountEntry;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.Retention;
 import io.defradb.ddl.SchemaImport;
+import io.defradb.document.DocId;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -13,6 +14,8 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Warning;
+import io.defradb.replication.gate.problem.Cure;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.job.account.Accounting;
 import io.defradb.replication.job.antientropy.HeadReports;
 import io.defradb.replication.job.check.PeerChecks;
@@ -116,6 +119,12 @@ public final class LinkServices {
   /** Returns the warnings about received documents. Does not block. */
   public List<Warning> warnings() {
     return receiving.warnings.list();
+  }
+
+  /** Adds a document to a warning that stays until it is acknowledged. Does not block. */
+  public void warn(String cause, String collection, DocId docId, String detail) {
+    receiving.warnings.add(
+        cause, collection, docId.text(), detail, Warnings.Lifetime.LASTING, Cure.NONE);
   }
 
   /**
