@@ -120,7 +120,7 @@ public final class Erasures {
       }
     }
     String id = order.id();
-    Optional<Set<String>> holders = processor.findHolders(own(order));
+    Optional<Set<String>> holders = processor.findHolders(own(order), false);
     processor.write(
         transaction -> {
           new ErasureRate(transaction.local()).acquire(order.docIds().size(), order.time());

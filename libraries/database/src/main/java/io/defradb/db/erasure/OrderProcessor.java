@@ -11,6 +11,7 @@ import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,7 +58,9 @@ public final class OrderProcessor {
    */
   public void accept(AcceptedOrder accepted) {
     String id = accepted.order().id();
-    Optional<Set<String>> holders = findHolders(accepted);
+    Signed signed = accepted.signed();
+    Optional<Set<String>> holders =
+        findHolders(accepted, signed.isOwn() || signed.signer().equals(peers.get().self()));
     if (write(transaction -> store(transaction, accepted, holders.orElse(null)))) {
       peers.get().journalChanged();
     }
@@ -67,16 +70,36 @@ public final class OrderProcessor {
   /**
    * Finds the nodes that may have had the documents that an order has not erased from this node
    * yet; empty if any node may. The documents' histories are needed for that, so call it first.
+   *
+   * @param isRepeated whether the order is imported, or returns to its restored signer. This node
+   *     may then lack the versions of the documents that the order was issued for
    */
-  Optional<Set<String>> findHolders(AcceptedOrder accepted) {
+  Optional<Set<String>> findHolders(AcceptedOrder accepted, boolean isRepeated) {
     ErasureOrder order = accepted.order();
     try (Transaction transaction = database.begin(true)) {
       BitSet open = order.all();
       new ErasureRecords(transaction.local())
           .order(order.id())
           .ifPresent(known -> open.andNot(known.accepted()));
-      return findHolders(
-          transaction, OrderTraces.read(transaction, order, open, accepted.signed().isOwn()));
+      if (isRepeated) {
+        return findHolders(transaction, OrderTraces.unknown(order, open));
+      }
+      Set<DocId> erased = new HashSet<>();
+      for (int i : open.stream().toArray()) {
+        DocId docId = order.docIds().get(i);
+        if (transaction.markers().erasedAt(order.collectionId(), docId).isPresent()) {
+          erased.add(docId);
+          open.clear(i);
+        }
+      }
+      Optional<Set<String>> holders =
+          findHolders(
+              transaction, OrderTraces.read(transaction, order, open, accepted.signed().isOwn()));
+      if (!erased.isEmpty()) { // only the earlier orders still know where these documents were
+        var earlier = new OrderHolders(transaction, peers.get(), peers.get().nodes(transaction));
+        holders.ifPresent(found -> found.addAll(earlier.ofErased(order.collectionId(), erased)));
+      }
+      return holders;
     }
   }
 

@@ -42,6 +42,14 @@ public record OrderTraces(String collectionId, List<DocumentTrace> documents, bo
     return new OrderTraces(id, documents, documents.size() < positions.cardinality());
   }
 
+  /** Returns traces by which the documents at some positions may have been anywhere. */
+  static OrderTraces unknown(ErasureOrder order, BitSet positions) {
+    return new OrderTraces(
+        order.collectionId(),
+        order.select(positions).stream().map(DocumentTrace::unknown).toList(),
+        false);
+  }
+
   /** Returns the log entry before which this node had none of the documents. */
   public long firstSeq() {
     return documents.stream().mapToLong(DocumentTrace::firstSeq).min().orElse(Long.MAX_VALUE);

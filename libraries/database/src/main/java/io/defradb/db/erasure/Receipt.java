@@ -26,13 +26,14 @@ public record Receipt(
     peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
   }
 
-  /** Returns whether this receipt is newer than another of its node, and reports something else. */
+  /** Returns whether this receipt is newer than another of its node, and reports something new. */
   boolean replaces(Receipt other) {
-    // A node never withdraws an acceptance, so a wrong clock cannot hide a confirmation.
+    // A node never withdraws an acceptance, so a wrong clock cannot hide a confirmation. A restored
+    // node may have forgotten peers, so a receipt that only names fewer of them is ignored.
     return unaccepted < other.unaccepted
         || (unaccepted == other.unaccepted
             && time.isAfter(other.time)
-            && (kept != other.kept || !peers.equals(other.peers)));
+            && (kept != other.kept || !other.peers.entrySet().containsAll(peers.entrySet())));
   }
 
   /** Returns the bytes that are signed. */

@@ -5,9 +5,7 @@ import io.defradb.db.erasure.ErasureStatus.Node;
 import io.defradb.db.erasure.ErasureStatus.State;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.schema.CollectionVersion;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the status of orders from their receipts and from the known nodes. Not thread-safe. */
@@ -24,6 +21,7 @@ final class StatusReader {
   private final ErasureRecords records;
   private final ErasurePeers peers;
   private final Map<String, ErasurePeers.Node> known = new LinkedHashMap<>();
+  private final OrderHolders holders;
   private final Map<String, Long> forgotten;
   private final List<FeedConsumer> consumers;
   private final String blockingReason;
@@ -38,6 +36,7 @@ final class StatusReader {
     this.records = new ErasureRecords(transaction.local());
     this.peers = peers;
     peers.nodes(transaction).forEach(node -> known.put(node.peerId(), node));
+    this.holders = new OrderHolders(transaction, peers, known.values());
     this.forgotten = new PeerRecords(transaction.local()).forgotten();
     this.consumers = consumers;
     this.blockingReason = blockingReason;
@@ -47,8 +46,7 @@ final class StatusReader {
     ErasureOrder order = stored.order();
     String id = order.id();
     String signer = stored.signed().isOwn() ? peers.self() : stored.signed().signer();
-    Map<String, Receipt> receipts = new TreeMap<>();
-    records.receipts(id).forEach(it -> receipts.put(it.signer(), Receipt.decode(it.payload())));
+    Map<String, Receipt> receipts = holders.receipts(id);
     Receipt own = receipts.remove("");
     List<Node> nodes = new ArrayList<>();
     nodes.add(
@@ -56,7 +54,7 @@ final class StatusReader {
             ? new Node(peers.self(), "this node", State.PENDING, null, blockingReason)
             : confirmed(peers.self(), "this node", own, signer));
     long appliedSeq = records.appliedSeq(id).orElse(Long.MAX_VALUE);
-    for (ErasurePeers.Node node : holders(id, signer, own, receipts)) {
+    for (ErasurePeers.Node node : others(stored, own, receipts)) {
       Receipt receipt = receipts.get(node.peerId());
       Node found =
           receipt == null
@@ -71,43 +69,12 @@ final class StatusReader {
     return new ErasureStatus(order, signer, nodes, consumers(order, appliedSeq));
   }
 
-  /**
-   * Returns the other nodes that may have had the documents: the order's signer, the nodes that
-   * this node has found or that say so themselves, and in turn the nodes that their receipts name.
-   */
-  private List<ErasurePeers.Node> holders(
-      String id, String signer, @Nullable Receipt own, Map<String, Receipt> receipts) {
-    Deque<String> open = new ArrayDeque<>(records.holders(id).orElse(known.keySet()));
-    open.add(signer);
+  /** Returns the other nodes that may have had the documents, the known nodes first. */
+  private List<ErasurePeers.Node> others(
+      AcceptedOrder stored, @Nullable Receipt own, Map<String, Receipt> receipts) {
     Map<String, Boolean> isCapable = new HashMap<>(own == null ? Map.of() : own.peers());
-    receipts.forEach(
-        (peer, receipt) -> {
-          receipt.peers().forEach(isCapable::putIfAbsent);
-          if (receipt.kept() > 0 || receipt.peers().containsKey(peer)) {
-            open.add(peer);
-          }
-        });
-    Set<String> found = new TreeSet<>();
-    while (!open.isEmpty()) {
-      String peer = open.remove();
-      Receipt receipt = receipts.get(peer);
-      if (found.add(peer) && receipt != null) {
-        open.addAll(receipt.peers().keySet());
-        if (receipt.peers().size() >= Receipt.PEERS_MAX) {
-          known.values().stream().filter(it -> !it.hasLeft()).forEach(it -> open.add(it.peerId()));
-        }
-      }
-    }
-    // A hub that leaves without a receipt cannot name the members that have left before it. This
-    // node has allowed for that only if it has examined the documents afterwards.
-    boolean hasExamined = records.holders(id).filter(it -> it.contains(peers.self())).isPresent();
-    long examinedSeq = hasExamined ? records.appliedSeq(id).orElse(0L) : 0;
-    if (peers.hubsGoneSince(examinedSeq).stream()
-        .anyMatch(hub -> found.contains(hub) && !receipts.containsKey(hub))) {
-      known.values().stream()
-          .filter(node -> node.hasLeft() && !receipts.containsKey(node.peerId()))
-          .forEach(node -> found.add(node.peerId()));
-    }
+    receipts.values().forEach(receipt -> receipt.peers().forEach(isCapable::putIfAbsent));
+    Set<String> found = holders.of(stored, receipts);
     found.remove(peers.self());
     List<ErasurePeers.Node> nodes = new ArrayList<>();
     known.values().stream().filter(node -> found.contains(node.peerId())).forEach(nodes::add);

@@ -320,6 +320,13 @@ class FleetErasureTest {
 
   @Test
   void givenANeighbourThatGotAVersionWhichNoHubHasSeen_thenTheReceiptOfItsSourceNamesIt() {
+    String order = eraseAfterOnlyANeighbourHasGotAVersion();
+
+    assertNamed(order, "north", "south");
+    assertThat(hub.erasures().status(order).isComplete()).isFalse();
+  }
+
+  private String eraseAfterOnlyANeighbourHasGotAVersion() {
     SimulatedFleet.apply(
         hub, YAML.replace("site = ${label.site}", "site = ${label.site} or name = ${label.site}"));
     SimulatedMember south = fleet.join("south", "", Map.of("site", "south"));
@@ -333,11 +340,11 @@ class FleetErasureTest {
     List.of(hub, otherHub).forEach(SimulatedMember::start);
 
     String order = erase(hub);
+    fleet.run(Duration.ofSeconds(20));
+    assertNamed(order, "north");
     north.start();
     fleet.run(Duration.ofMinutes(2));
-
-    assertNamed(order, "north", "south");
-    assertThat(hub.erasures().status(order).isComplete()).isFalse();
+    return order;
   }
 
   @Test
@@ -415,6 +422,58 @@ class FleetErasureTest {
     assertThat(hub.erasures().status(erase(hub, bob)).nodes())
         .extracting(ErasureStatus.Node::name)
         .contains("stolen");
+  }
+
+  @Test
+  void givenAHubThatIsRestoredAfterItsOrder_whenADeviceReturnsIt_thenTheRevokedDeviceIsNamed() {
+    List.of(otherHub, north).forEach(SimulatedMember::kill);
+    SimulatedMember stolen = fleet.join("stolen", "", Map.of("site", "south"));
+    fleet.run(Duration.ofSeconds(20));
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    hub.replica().update("Customer", ann, "{\"site\":\"south\"}");
+    fleet.await("it has moved", () -> count(stolen) == 1);
+    stolen.kill();
+    hub.fleet().revoke("stolen", true);
+    String order = erase(hub);
+    north.start();
+    fleet.await("the device has obeyed", () -> count(north) == 0);
+
+    hub.kill();
+    hub.disk().restore(copy);
+    hub.start();
+    fleet.await("the order is back", () -> count(hub) == 0);
+
+    assertThat(hub.erasures().status(order).nodes())
+        .extracting(ErasureStatus.Node::name)
+        .contains("stolen");
+  }
+
+  @Test
+  void givenARestoredDeviceThatHasForgottenANeighbour_thenItsEarlierReceiptStillNamesIt() {
+    SimulatedDisk.Copy copy = north.disk().copy();
+    String order = eraseAfterOnlyANeighbourHasGotAVersion();
+
+    north.kill();
+    north.disk().restore(copy);
+    north.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(count(north)).isZero();
+    assertNamed(order, "north", "south");
+  }
+
+  @Test
+  void givenAnErasedDocument_whenItIsErasedAgain_thenTheOrderNamesTheSameNodes() {
+    fleet.join("stolen", "", Map.of("site", "north")).kill();
+    fleet.join("south", "", Map.of("site", "south")).kill();
+    List.of("stolen", "south").forEach(name -> hub.fleet().revoke(name, true));
+    erase(hub);
+    fleet.run(Duration.ofSeconds(20));
+
+    String again = erase(otherHub);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(again, "north", "stolen");
   }
 
   @Test

@@ -1,0 +1,97 @@
+package io.defradb.db.erasure;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.log.ByteSource;
+import io.defradb.document.DocId;
+import io.defradb.multiformats.Bytes;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Derives the nodes that may have had the documents of stored orders. Not thread-safe. */
+final class OrderHolders {
+  private final ErasureRecords records;
+  private final ErasurePeers peers;
+  private final Collection<ErasurePeers.Node> known;
+
+  OrderHolders(Transaction transaction, ErasurePeers peers, Collection<ErasurePeers.Node> known) {
+    this.records = new ErasureRecords(transaction.local());
+    this.peers = peers;
+    this.known = known;
+  }
+
+  /** Returns the receipts of an order by their signers; the key of this node is empty. */
+  Map<String, Receipt> receipts(String id) {
+    Map<String, Receipt> receipts = new TreeMap<>();
+    records.receipts(id).forEach(it -> receipts.put(it.signer(), Receipt.decode(it.payload())));
+    return receipts;
+  }
+
+  /** Returns the IDs of the nodes that the orders name which have erased some documents here. */
+  Set<String> ofErased(String collectionId, Set<DocId> erased) {
+    Set<String> found = new TreeSet<>();
+    records
+        .orders()
+        .read(
+            Bytes.EMPTY,
+            value -> {
+              AcceptedOrder stored = AcceptedOrder.read(new ByteSource(value.unsafeArray()));
+              ErasureOrder order = stored.order();
+              if (order.collectionId().equals(collectionId)
+                  && order.select(stored.accepted()).stream().anyMatch(erased::contains)) {
+                Map<String, Receipt> receipts = receipts(order.id());
+                receipts.remove("");
+                found.addAll(of(stored, receipts));
+              }
+              return true;
+            });
+    return found;
+  }
+
+  /**
+   * Returns the IDs of the order's signer, of the nodes that this node has found or that name
+   * themselves, and in turn of the nodes that their receipts name.
+   *
+   * @param receipts the receipts of the other nodes
+   */
+  Set<String> of(AcceptedOrder stored, Map<String, Receipt> receipts) {
+    String id = stored.order().id();
+    Deque<String> open = new ArrayDeque<>();
+    records
+        .holders(id)
+        .ifPresentOrElse(open::addAll, () -> known.forEach(node -> open.add(node.peerId())));
+    open.add(stored.signed().isOwn() ? peers.self() : stored.signed().signer());
+    receipts.forEach(
+        (peer, receipt) -> {
+          if (receipt.kept() > 0 || receipt.peers().containsKey(peer)) {
+            open.add(peer);
+          }
+        });
+    Set<String> found = new TreeSet<>();
+    while (!open.isEmpty()) {
+      String peer = open.remove();
+      Receipt receipt = receipts.get(peer);
+      if (found.add(peer) && receipt != null) {
+        open.addAll(receipt.peers().keySet());
+        if (receipt.peers().size() >= Receipt.PEERS_MAX) {
+          known.stream().filter(it -> !it.hasLeft()).forEach(it -> open.add(it.peerId()));
+        }
+      }
+    }
+    // A hub that leaves without a receipt cannot name the members that have left before it. This
+    // node has allowed for that only if it has examined the documents afterwards.
+    boolean hasExamined = records.holders(id).filter(it -> it.contains(peers.self())).isPresent();
+    long examinedSeq = hasExamined ? records.appliedSeq(id).orElse(0L) : 0;
+    if (peers.hubsGoneSince(examinedSeq).stream()
+        .anyMatch(hub -> found.contains(hub) && !receipts.containsKey(hub))) {
+      known.stream()
+          .filter(node -> node.hasLeft() && !receipts.containsKey(node.peerId()))
+          .forEach(node -> found.add(node.peerId()));
+    }
+    return found;
+  }
+}
