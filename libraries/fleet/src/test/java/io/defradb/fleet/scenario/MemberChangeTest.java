@@ -87,6 +87,22 @@ class MemberChangeTest {
   }
 
   @Test
+  void givenAListedDocument_whenTheFlowNarrowsBeforeItIsFetched_thenTheDeviceGivesItUp() {
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    fleet.awaitState(hub, "pump", State.OK);
+    fleet.network.delay(Duration.ofMillis(200), Duration.ofMillis(200));
+    write(hub, "north", 1);
+    fleet.run(Duration.ofMillis(600)); // the hub has synced its log, and its list is on the way
+
+    apply(hub, YAML.replace("${label.site}", "${label.site} and value > 1"));
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(find(hub, "pump").orElseThrow().state()).isEqualTo(State.OK);
+    assertThat(pump.replication().warnings().toString()).contains("could not find");
+    assertThat(count(pump)).isZero();
+  }
+
+  @Test
   void givenLabelsOfAnotherGroup_whenChanged_thenTheBacklogReachesTheNewHub() {
     apply(
         hub,

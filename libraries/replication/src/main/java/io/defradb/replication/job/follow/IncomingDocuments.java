@@ -10,11 +10,13 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * Fetches the heads that a peer has listed, and remembers the failed documents for a retry. Its
@@ -97,12 +99,32 @@ public final class IncomingDocuments {
 
   /** Fetches the failed documents of a collection again, like {@link #fetch}. */
   public CompletionStage<Boolean> retry(CollectionVersion collection) {
-    return fetch(
-        collection,
-        failed.entrySet().stream()
-            .filter(entry -> entry.getKey().collectionId.equals(collection.collectionId()))
-            .map(entry -> entry.getValue().chain)
-            .toList());
+    return fetch(collection, failedChains(collection).toList());
+  }
+
+  private Stream<ChainHeads> failedChains(CollectionVersion collection) {
+    return failed.entrySet().stream()
+        .filter(entry -> entry.getKey().collectionId.equals(collection.collectionId()))
+        .map(entry -> entry.getValue().chain);
+  }
+
+  List<DocId> failedDocuments(CollectionVersion collection) {
+    return failedChains(collection)
+        .filter(it -> !it.isCollection())
+        .map(ChainHeads::docId)
+        .toList();
+  }
+
+  /** Gives failed documents the heads that the peer offers now, and forgets those without any. */
+  void update(CollectionVersion collection, List<DocId> docIds, List<ChainHeads> offered) {
+    Map<DocId, ChainHeads> chains = new HashMap<>();
+    offered.forEach(chain -> chains.put(chain.docId(), chain));
+    for (DocId docId : docIds) {
+      ChainHeads chain = chains.get(docId);
+      failed.computeIfPresent(
+          new Key(collection.collectionId(), docId),
+          (key, failure) -> chain == null ? null : new Failure(chain, failure.problem));
+    }
   }
 
   /** Forgets the failed documents of all other collections. */

@@ -125,11 +125,27 @@ public final class LogFollower {
 
   private void retry(Iterator<CollectionVersion> collections) {
     if (incoming.hasFailures() && collections.hasNext()) {
-      scope.after(incoming.retry(collections.next()), any -> retry(collections));
+      CollectionVersion collection = collections.next();
+      retry(collection, incoming.failedDocuments(collection), () -> retry(collections));
     } else {
       retries.backOff();
       request(false, true);
     }
+  }
+
+  /** Asks for the heads first, because the peer may no longer offer what it has listed. */
+  private void retry(CollectionVersion collection, List<DocId> unasked, Runnable next) {
+    if (unasked.isEmpty()) {
+      scope.after(incoming.retry(collection), any -> next.run());
+      return;
+    }
+    List<DocId> asked = unasked.subList(0, Math.min(unasked.size(), PullRequest.DOCUMENTS_MAX));
+    scope.after(
+        client.heads(new PullRequest.Heads(collection.collectionId(), asked)),
+        offered -> {
+          incoming.update(collection, asked, offered);
+          retry(collection, unasked.subList(asked.size(), unasked.size()), next);
+        });
   }
 
   private void request(boolean mayWait, boolean hasTypes) {
