@@ -26,12 +26,21 @@ final class FleetCheckText {
       lines.add(heading(comparison));
       comparison.path("findings").forEach(finding -> lines.add("  " + finding(finding)));
       long unlisted = total(comparison) - comparison.path("findings").size();
-      if (unlisted > 0) {
+      if (unlisted > 0 && comparison.path("findings").isEmpty()) {
+        // A hub of another group gets no DocIDs, and neither do the last members of a long result.
+        lines.add(
+            "  to list them, check only this member at "
+                + comparison.path("hub").asText()
+                + ", with a --limit above 0");
+      } else if (unlisted > 0) {
         lines.add("  and " + unlisted + " more; --limit lists them");
       }
       for (JsonNode part : comparison.path("unverified")) {
         lines.add("  not verified: " + part.path("detail").asText());
       }
+    }
+    for (JsonNode hub : check.path("absentHubs")) {
+      lines.add("Warning: " + hub.asText() + " has not joined or is revoked, so it keeps no copy.");
     }
     lines.add(summary(check, results));
     return lines.stream()

@@ -158,6 +158,23 @@ class FleetCommandsTest {
   }
 
   @Test
+  void givenACheckWithoutDocIdsAndWithAnAbsentHub_thenItSaysWhereToListThemAndWarns() {
+    responses.put(
+        "check",
+        """
+        {"result":"different","counts":{"lost":2},"absentHubs":["hub-c"],"comparisons":[
+         {"member":"pump","hub":"hub-b","collection":"Note","result":"different","counts":{"lost":2}}]}
+        """);
+
+    assertThat(run("check").out().lines())
+        .containsExactly(
+            "pump and hub-b, Note: different (lost: 2)",
+            "  to list them, check only this member at hub-b, with a --limit above 0",
+            "Warning: hub-c has not joined or is revoked, so it keeps no copy.",
+            "Comparisons: 1 different. Documents lost: 2.");
+  }
+
+  @Test
   void givenACheckThatTheNodeRejects_thenItsExitCodeIsNotThatOfADifference() {
     strandingRequests.set(1);
 

@@ -10,8 +10,10 @@ import java.util.Map;
  * The result of comparing what the members of a fleet hold.
  *
  * @param comparisons sorted by member, hub and collection
+ * @param absentHubs the hubs of the description that have not joined or are revoked. They are no
+ *     members, so they do not change the result
  */
-public record FleetCheck(List<Comparison> comparisons) {
+public record FleetCheck(List<Comparison> comparisons, List<String> absentHubs) {
 
   /** The summary of one or more comparisons. The last constant that applies is reported. */
   public enum Result {
@@ -79,8 +81,9 @@ public record FleetCheck(List<Comparison> comparisons) {
     }
   }
 
-  /** Sorts the list. */
+  /** Sorts the comparisons. */
   public FleetCheck {
+    absentHubs = List.copyOf(absentHubs);
     comparisons =
         comparisons.stream()
             .sorted(

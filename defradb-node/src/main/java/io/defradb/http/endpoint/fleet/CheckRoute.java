@@ -49,7 +49,7 @@ final class CheckRoute {
 
   private static final String RESULT =
       """
-      {"type":"object","properties":{SUMMARY,
+      {"type":"object","properties":{SUMMARY,"absentHubs":{"type":"array","items":{"type":"string"}},
       "comparisons":{"type":"array","items":{"type":"object","properties":{
       "member":{"type":"string"},"hub":{"type":"string"},"collection":{"type":"string"},
       "documents":{"type":"integer"},SUMMARY,
@@ -93,6 +93,7 @@ final class CheckRoute {
   private static Response response(FleetCheck check) {
     var json = new JsonWriter().beginObject();
     writeSummary(json, check.result(), check::count, check.repaired());
+    write(json.name("absentHubs"), check.absentHubs());
     json.name("comparisons").beginArray();
     check.comparisons().forEach(comparison -> write(json, comparison));
     return Response.json(json.endArray().endObject());

@@ -35,6 +35,9 @@ final class CheckPlan {
   /** The comparisons that cannot run. */
   final List<Comparison> skipped = new ArrayList<>();
 
+  /** See {@link FleetCheck#absentHubs}. */
+  final List<String> absentHubs = new ArrayList<>();
+
   private final FleetState state;
   private final Description description;
   private final FleetCheck.Request request;
@@ -95,7 +98,7 @@ final class CheckPlan {
           .map(Hub::name)
           .filter(name -> state.charter().hubs().stream().noneMatch(it -> it.name().equals(name)))
           .filter(name -> isSelected(name, Map.of()))
-          .forEach(this::addAbsentHub);
+          .forEach(absentHubs::add);
     }
     active.stream()
         .filter(it -> !state.isHub(id(it)) && isSelected(it.name(), it.labels()))
@@ -156,11 +159,6 @@ final class CheckPlan {
     MemberStatus member = isSecondSelf ? second : first;
     MemberStatus hub = isSecondSelf ? first : second;
     collections.forEach(name -> add(member, new Node(hub.name(), id(hub)), name));
-  }
-
-  private void addAbsentHub(String name) {
-    String detail = "the description lists this hub, but it has not joined or is revoked";
-    collections.forEach(collection -> skip(name, "", collection, Cause.SILENT, detail));
   }
 
   private Optional<PeerId> hubOf(MemberStatus device) {

@@ -140,6 +140,6 @@ public final class CheckRun {
     List<Comparison> all = new ArrayList<>(plan.skipped);
     reports.forEach(
         (step, report) -> all.add(new Comparison(step.member().name(), step.hub().name(), report)));
-    return new FleetCheck(all);
+    return new FleetCheck(all, plan.absentHubs);
   }
 }

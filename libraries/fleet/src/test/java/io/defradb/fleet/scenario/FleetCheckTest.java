@@ -594,17 +594,15 @@ class FleetCheckTest {
   }
 
   @Test
-  void givenAListedHubThatHasNotJoined_thenOnlyTheCheckOfAnotherMemberIsEqual() {
+  void givenAListedHubThatHasNotJoined_thenTheCheckIsEqualAndNamesIt() {
     startWithTwoHubs("up", "");
     SimulatedMember north = join("north", "north");
     settle();
 
     FleetCheck all = check();
 
-    assertThat(all.result()).isEqualTo(Result.UNVERIFIED);
-    assertThat(report(all, "hub-b").unverified())
-        .extracting(CheckReport.Unverified::cause)
-        .containsExactly(CheckReport.Unverified.Cause.SILENT);
+    assertEqual(all);
+    assertThat(all.absentHubs()).containsExactly("hub-b");
     assertEqual(check(hub, new Request(List.of("north"), Map.of(), List.of(), false, 20)));
     assertEqual(check(north, Request.ALL));
   }

@@ -27,20 +27,15 @@ record CheckAgreement(World world, Verdict verdict) {
     world.trace.remark("fleet check at %s finds %s", hub, check.result());
     List<String> absent = new ArrayList<>(world.setup.hubs);
     world.hubs().forEach(it -> absent.remove(it.name));
-    absent.forEach(name -> requireUnverified(name, check));
+    if (!check.absentHubs().equals(absent)) {
+      throw new Violation(RULE, "it names " + check.absentHubs() + " as absent, and not " + absent);
+    }
     check.comparisons().stream()
-        .filter(it -> !absent.contains(it.member()) && !isInterruptedBySwitch(it))
+        .filter(it -> !isInterruptedBySwitch(it))
         .forEach(this::requireJustified);
     verdict.missing().stream()
         .filter(write -> isWithinFlow(write) && !isReleased(write))
         .forEach(write -> requireReported(write, check));
-  }
-
-  private static void requireUnverified(String hub, FleetCheck check) {
-    if (check.comparisons().stream()
-        .noneMatch(it -> it.member().equals(hub) && it.result() == FleetCheck.Result.UNVERIFIED)) {
-      throw new Violation(RULE, "it misses that " + hub + " is absent");
-    }
   }
 
   /** A device returns to its preferred hub at any time, and then closes the other connection. */
