@@ -1,6 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.db.log.Origin;
+import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import java.util.Optional;
@@ -13,8 +14,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param json identifies the filter
  * @param predicate tests a document, given its values by field name
+ * @param hasMatched tests whether a document has matched on this node at any time before the merge.
+ *     It decides when a cut hides the version that an author has changed
  */
-public record WriteFilter(String json, Predicate<Function<String, Value>> predicate) {
+public record WriteFilter(
+    String json, Predicate<Function<String, Value>> predicate, Predicate<DocId> hasMatched) {
   /** Finds the filters of the authors of commits. */
   @FunctionalInterface
   public interface Lookup {

@@ -2,6 +2,7 @@ package io.defradb.db.merge;
 
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
+import io.defradb.db.WriteFilter;
 import io.defradb.db.apply.DocumentState;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.Head;
@@ -43,6 +44,7 @@ final class AuthoredDocument {
   private final Map<String, List<Cid>> added = new HashMap<>();
 
   private final Set<String> rewound = new HashSet<>();
+  private final Set<String> tested = new HashSet<>();
   private @Nullable Set<Cid> unseen;
   private int blocks;
 
@@ -75,7 +77,32 @@ final class AuthoredDocument {
     return blocks <= BLOCKS_MAX;
   }
 
-  Value value(String name) {
+  /**
+   * Returns whether this version is known to match a filter.
+   *
+   * @param isPartial whether the version may lack values, such as those of a keyed create. Unset
+   *     fields then fail the test, or a filter such as {@code site != south} would always match
+   */
+  boolean matches(WriteFilter filter, boolean isPartial) {
+    tested.clear();
+    boolean isMatch =
+        filter
+            .predicate()
+            .test(
+                name -> {
+                  tested.add(name);
+                  return value(name);
+                });
+    boolean isUnknown = isPartial && tested.stream().anyMatch(name -> value(name).isNull());
+    return isMatch && !isUnknown && isExact();
+  }
+
+  /** Returns the fields that the last call of {@link #matches} has read. */
+  Set<String> testedFields() {
+    return tested;
+  }
+
+  private Value value(String name) {
     int number = StoredFields.number(state.collection(), name);
     if (number >= 0) {
       if (rewound.add(name)) {

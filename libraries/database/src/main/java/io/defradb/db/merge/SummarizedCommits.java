@@ -8,13 +8,16 @@ import io.defradb.db.OfferedCommit;
 import io.defradb.db.OfferedCommits;
 import io.defradb.db.WriteFilter;
 import io.defradb.db.apply.ApplyContext;
+import io.defradb.db.apply.HeadSet;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * rest of it, so that is judged like an unsigned update by the sender. Not thread-safe.
  */
 final class SummarizedCommits implements OfferedCommits {
+  private final MergeContext context;
   private final ApplyContext target;
   private final CollectionVersion collection;
   private final DocId docId;
@@ -70,6 +74,7 @@ final class SummarizedCommits implements OfferedCommits {
    * @param after the record to which the summary is applied
    */
   SummarizedCommits(
+      MergeContext context,
       ApplyContext target,
       CollectionVersion collection,
       DocId docId,
@@ -79,6 +84,7 @@ final class SummarizedCommits implements OfferedCommits {
       @Nullable DocumentRecord before,
       DocumentRecord after,
       boolean isContinued) {
+    this.context = context;
     this.target = target;
     this.collection = collection;
     this.docId = docId;
@@ -124,19 +130,44 @@ final class SummarizedCommits implements OfferedCommits {
   }
 
   /**
-   * The versions that the authors have changed are unknown. So the stored document must match, or
-   * else the result, unless another node has put the document outside the filter.
+   * The versions that the authors have changed are unknown. So the document must have matched an
+   * author's filter in any version before the author's first commit. A later version counts too,
+   * unless another node has put the document outside the filter.
    */
   @Override
   public Optional<OfferedCommit> findOutsideFilter(Cid deliveredTip, WriteFilter.Lookup filters) {
-    return list().stream()
-        .filter(
-            commit ->
-                filters
-                    .of(collection, null, commit.author())
-                    .filter(it -> !matches(it, before) && !(isContinued && matches(it, after)))
-                    .isPresent())
-        .findFirst();
+    List<OfferedCommit> offered = list();
+    Set<String> tested = new HashSet<>();
+    for (int i = 0; i < offered.size(); i++) {
+      WriteFilter filter = filters.of(collection, null, offered.get(i).author()).orElse(null);
+      if (filter != null && tested.add(filter.json()) && !passes(filter, i)) {
+        return Optional.of(offered.get(i));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean passes(WriteFilter filter, int index) {
+    return matches(filter, before)
+        || (isContinued && matches(filter, after))
+        || filter.hasMatched().test(docId)
+        || matchesAfterAny(filter, isContinued ? commits : commits.subList(0, index));
+  }
+
+  /** Ignores a version in which a tested field is unset, because its commit may be cut. */
+  private boolean matchesAfterAny(WriteFilter filter, List<PlannedCommit> added) {
+    DocumentRecord record =
+        before == null ? DocumentRecord.create() : DocumentRecord.decode(before.encode());
+    var version =
+        new AuthoredDocument(
+            context, collection, record, Set.copyOf(new HeadSet(record.heads()).cids()));
+    for (PlannedCommit commit : added) {
+      version.add(commit.block());
+      if (version.matches(filter, true)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean matches(WriteFilter filter, @Nullable DocumentRecord record) {

@@ -124,6 +124,7 @@ final class SummaryMerge {
 
     var offered =
         new SummarizedCommits(
+            context,
             target,
             collection,
             docId,

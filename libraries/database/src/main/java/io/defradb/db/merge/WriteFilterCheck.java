@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>The document matches on this node.
  *   <li>It matched in the version that the author has changed. The result then does not depend on
- *       the order in which concurrent commits arrive.
+ *       the order in which concurrent commits arrive. If that version is cut, any version counts.
  *   <li>It matches after this commit or a later one of the delivery, and it is new or was put
  *       outside the filter by an author with the same filter.
  * </ol>
@@ -43,9 +43,6 @@ final class WriteFilterCheck {
 
   /** The filters that a later version must match, by their JSON. */
   private final Map<String, WriteFilter> awaited = new HashMap<>();
-
-  /** The fields that the last test of the authors' version has read. */
-  private final Set<String> read = new HashSet<>();
 
   /**
    * Prepares the check.
@@ -102,33 +99,14 @@ final class WriteFilterCheck {
     return (record != null
             && filter.predicate().test(name -> AuthoredDocument.value(collection, record, name)))
         || (!commit.heads().isEmpty()
-            && matches(
+            && authored.matches(
                 filter,
                 commit.heads().stream()
                     .allMatch(
                         cid ->
                             context.source().pruned().cutHeight(cid) <= 0
-                                && beginsKeyedCreate(block(cid)))));
-  }
-
-  /**
-   * Tests the authors' version.
-   *
-   * @param isPartial whether the version may lack values of a keyed create. Unset fields then fail
-   *     the test, or a filter such as {@code site != south} would match every document
-   */
-  private boolean matches(WriteFilter filter, boolean isPartial) {
-    read.clear();
-    boolean isMatch =
-        filter
-            .predicate()
-            .test(
-                name -> {
-                  read.add(name);
-                  return authored.value(name);
-                });
-    boolean isUnknown = isPartial && read.stream().anyMatch(name -> authored.value(name).isNull());
-    return isMatch && !isUnknown && authored.isExact();
+                                && beginsKeyedCreate(block(cid)))))
+        || (!authored.isExact() && filter.hasMatched().test(docId));
   }
 
   /** Returns whether a commit may have only a key, or only the initial values of counters. */
@@ -145,7 +123,9 @@ final class WriteFilterCheck {
 
   private void advance(Block commit, boolean isFollowed) {
     authored.add(commit);
-    awaited.values().removeIf(filter -> matches(filter, isFollowed && beginsKeyedCreate(commit)));
+    awaited
+        .values()
+        .removeIf(filter -> authored.matches(filter, isFollowed && beginsKeyedCreate(commit)));
   }
 
   /** Continues with the commits of the delivery that later transactions will apply. */
@@ -168,6 +148,7 @@ final class WriteFilterCheck {
    * a commit, or under the same filter. If they were never written, the base commits decide.
    */
   private boolean mayReturn(WriteFilter filter, @Nullable String signer, int index) {
+    Set<String> read = authored.testedFields();
     for (int i = index - 1; i >= 0; i--) {
       Block earlier = block(commits.get(i));
       if (earlier.links().stream().anyMatch(link -> read.contains(link.name()))) {

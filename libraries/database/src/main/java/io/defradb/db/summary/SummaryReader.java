@@ -30,7 +30,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -79,10 +78,10 @@ public final class SummaryReader {
   /**
    * Returns the summary. Throws {@link #unavailable}.
    *
-   * @param first the document's first commit, if it is known
+   * @param first the commits that have created the document, if they are known
    * @param lastSeq the state includes no later log entry
    */
-  public DocumentSummary read(Optional<Cid> first, long lastSeq) {
+  public DocumentSummary read(List<LogEntry> first, long lastSeq) {
     DocId docId = request.docId();
     DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
     DocumentRecord record = transaction.merger().record(collection, docId);
@@ -190,9 +189,9 @@ public final class SummaryReader {
     }
   }
 
-  private DocumentSummary summary(Optional<Cid> first, boolean isCut, DocumentMarkers markers) {
+  private DocumentSummary summary(List<LogEntry> first, boolean isCut, DocumentMarkers markers) {
     Set<Cid> named = new TreeSet<>();
-    first.ifPresent(named::add);
+    first.stream().filter(it -> it.seq() <= heads.lastKey()).forEach(it -> named.add(cid(it)));
     Map<String, DocumentSummary.Field> fields = new TreeMap<>();
     fieldHeads.forEach(
         (name, own) -> {

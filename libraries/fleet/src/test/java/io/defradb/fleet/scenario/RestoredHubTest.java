@@ -356,6 +356,74 @@ class RestoredHubTest {
     assertThat(readings(hub)).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenACutDocumentThatItsDeviceHasMovedOut_thenItsSummaryIsAccepted(boolean isInBackup) {
+    SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "north"));
+    SimulatedDisk.Copy empty = hub.disk().copy();
+    DocId docId = create(meter);
+    fleet.await("the hub has it", () -> total(hub) == 7);
+    change(hub, docId, "{\"site\":\"east\"}", 1);
+    SimulatedDisk.Copy moved = hub.disk().copy();
+    change(meter, docId, "{\"total\":1}", 10);
+    change(meter, docId, "{\"site\":\"west\"}", 1);
+    assertThat(cutCommits(meter)).isPositive();
+
+    restore(isInBackup ? moved : empty);
+
+    fleet.await("the hub has the total", () -> total(hub) == 17);
+    fleet.awaitState(hub, "meter", MemberStatus.State.OK);
+  }
+
+  @Test
+  void givenCutEditsOfADocumentThatTheHubHasMovedOut_thenTheyAndLaterEditsMerge() {
+    SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "north"));
+    DocId docId = create(meter);
+    fleet.await("the hub has it", () -> total(hub) == 7);
+    change(hub, docId, "{\"site\":\"south\"}", 1);
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    change(meter, docId, "{\"total\":1}", 10);
+    assertThat(cutCommits(meter)).isPositive();
+
+    restore(copy);
+    change(meter, docId, "{\"total\":1}", 1);
+
+    fleet.await("the hub has the total", () -> total(hub) == 18);
+    assertThat(readings(hub).toString()).contains("south");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenACutDocumentThatWasMovedIntoAFilter_thenOnlyTheMoveOfAHubLetsItsSummaryPass(
+      boolean isMovedByHub) {
+    String yaml =
+        YAML.substring(0, YAML.indexOf("roles:"))
+            + "flows: [{collection: Reading, direction: down},"
+            + " {collection: Reading, direction: up, filter: 'site = ${label.site}'}]";
+    var sites = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = sites.join("pump", "device", Map.of("site", "south"));
+    DocId docId = create(sites.hub);
+    sites.await("the device has it", () -> total(device) == 7);
+    SimulatedDisk.Copy copy = sites.hub.disk().copy();
+    sites.hub.replica().update(READING, docId, "{\"site\":\"south\"}");
+    sites.run(Duration.ofSeconds(10));
+    var dropping = Set.of(RetentionPolicy.Option.DROP_UNCONFIRMED);
+    device
+        .retention()
+        .set(READING, new RetentionPolicy(null, "", 0, 1, null, List.of(), 0, "", dropping));
+    for (int i = 0; i < 10; i++) {
+      String site = isMovedByHub ? "" : ",\"site\":\"%s\"".formatted(i == 0 ? "east" : "south");
+      device.replica().update(READING, docId, "{\"total\":1" + site + "}");
+    }
+    sites.await("it has cut", () -> cutCommits(device) > 0);
+
+    restore(sites.hub, copy);
+    sites.run(Duration.ofMinutes(2));
+
+    assertThat(total(sites.hub)).isEqualTo(isMovedByHub ? 17 : 7);
+    assertThat(device.replication().account().entries()).hasSize(isMovedByHub ? 0 : 1);
+  }
+
   @Test
   void givenADeviceThatOnlySends_thenASummaryShowsItNoIncrementOfAnotherWriter() {
     SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "north"));

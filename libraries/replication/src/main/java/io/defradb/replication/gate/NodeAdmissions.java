@@ -4,6 +4,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.CommitAdmission;
+import io.defradb.db.Database;
 import io.defradb.db.OfferedCommit;
 import io.defradb.db.OfferedCommits;
 import io.defradb.db.Transaction;
@@ -38,7 +39,8 @@ import org.jspecify.annotations.Nullable;
  * @param current returns the admission that applies now
  * @param did this node's identity; empty if it has none
  */
-public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId self, String did)
+public record NodeAdmissions(
+    Database database, Supplier<Admission> current, Scopes scopes, PeerId self, String did)
     implements PeerAdmissions {
 
   @Override
@@ -209,7 +211,15 @@ public record NodeAdmissions(Supplier<Admission> current, Scopes scopes, PeerId 
       var test = json.flatMap(filter -> scopes.test(collection, filter, transaction.catalog()));
       return Optional.of(
           new WriteFilter(
-              json.orElse(""), test.map(DocumentFilter.Test::predicate).orElse(values -> false)));
+              json.orElse(""),
+              test.map(DocumentFilter.Test::predicate).orElse(values -> false),
+              docId -> json.filter(filter -> hasMatched(collection, filter, docId)).isPresent()));
+    }
+
+    /** Reads a snapshot of its own, because the transaction may already show the offered values. */
+    private boolean hasMatched(CollectionVersion collection, String filter, DocId docId) {
+      return database.read(
+          stored -> scopes.matching(stored, collection, filter).lastSharedSeq(docId) > 0);
     }
   }
 }

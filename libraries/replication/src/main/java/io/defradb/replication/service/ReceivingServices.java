@@ -99,7 +99,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             workers,
             context.clock(),
             MergeLimits.DEFAULT,
-            new NodeAdmissions(() -> views.rules().admission(), views.scopes(), host.id(), did),
+            new NodeAdmissions(
+                database, () -> views.rules().admission(), views.scopes(), host.id(), did),
             fieldKeys);
     returns =
         new DocumentReturns(host, database, context.served().retention(), this::fetchAll, workers);

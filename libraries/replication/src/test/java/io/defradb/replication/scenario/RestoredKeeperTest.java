@@ -36,7 +36,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -223,7 +222,7 @@ class RestoredKeeperTest extends RetentionNodes {
       var request = new SummaryRequest(secret, false, 0, List.of());
       DocumentSummary summary =
           new SummaryReader(transaction, transaction.catalog().requireByName(READING), request)
-              .read(Optional.empty(), Long.MAX_VALUE);
+              .read(List.of(), Long.MAX_VALUE);
       assertThatThrownBy(
               () -> CounterSum.decode(summary.fields().get("total").sum()).parts().size())
           .isInstanceOf(RuntimeException.class);

@@ -23,11 +23,13 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LogPosition;
+import io.defradb.replication.gate.Inheritance;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -189,11 +191,30 @@ public final class KeeperReader {
         cid ->
             own.apply(cid).isPresent()
                 || transaction.commits().entry(cid).filter(it -> it.seq() <= shared).isPresent();
-    Optional<Cid> first = FirstCommit.entry(transaction, collection, docId).map(LogEntry::cid);
+    List<LogEntry> first = creation(transaction, collection, docId, isShown);
     return Optional.of(new SummaryReader(transaction, collection, request).read(first, lastSeq))
         .filter(found -> lastSeq == shared || found.commits().stream().allMatch(isShown))
         // A hub takes only signed commits from a device that does not send the document.
         .map(found -> shared == 0 && view.isHub() ? found.withoutIncluded() : found);
+  }
+
+  /** Returns the first commit, and for a key the following ones up to the first values. */
+  private static List<LogEntry> creation(
+      Transaction transaction, CollectionVersion collection, DocId docId, Predicate<Cid> isShown) {
+    List<LogEntry> entries = new ArrayList<>();
+    LogEntry next = FirstCommit.entry(transaction, collection, docId).orElse(null);
+    while (next != null) {
+      LogEntry last = next;
+      entries.add(last);
+      next =
+          transaction
+              .log()
+              .entry(last.seq() + 1)
+              .filter(it -> Inheritance.isShared(collection, last) && docId.equals(it.docId()))
+              .filter(it -> it.heads().contains(last.cid()) && isShown.test(it.cid()))
+              .orElse(null);
+    }
+    return entries;
   }
 
   /** Returns the seconds since each commit was applied; 0 for an unknown commit. */
