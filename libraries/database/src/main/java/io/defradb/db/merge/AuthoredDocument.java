@@ -208,7 +208,11 @@ final class AuthoredDocument {
   }
 
   private void apply(String name, Cid cid) {
-    Block block = context.source().requireBlock(cid);
+    Block block = context.source().block(cid);
+    if (block == null) { // it is shared with a cut commit
+      blocks = BLOCKS_MAX + 1;
+      return;
+    }
     FieldKind kind = kind(state.collection(), name);
     boolean isCounter = state.collection().field(name).orElseThrow().crdt().isCounter();
     // The merge itself rejects a block that does not fit its field.

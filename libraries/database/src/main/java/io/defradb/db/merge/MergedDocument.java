@@ -91,7 +91,8 @@ final class MergedDocument {
   }
 
   /**
-   * Applies a commit of a summary, without its parents.
+   * Applies a commit of a summary, without its parents. It can lack a replaced field block that it
+   * shares with a cut commit.
    *
    * @param isConcurrent whether the values that it displaces are conflicts
    * @param correction runs before the commit is logged, and returns the fields that it has changed
@@ -105,7 +106,7 @@ final class MergedDocument {
     for (DagLink link : composite.links()) {
       if (needsHistory(link.name()) || context.source().isApplied(link.cid())) {
         applyChain(link, cid, blocks);
-      } else {
+      } else if (context.source().raw(link.cid()) != null) {
         Block block = context.source().requireBlock(link.cid());
         fields.checkProtection(link.name(), block, true);
         applyField(link.name(), link.cid(), block, cid, blocks);

@@ -92,7 +92,16 @@ final class SummarizedCommits implements OfferedCommits {
     this.before = before;
     this.after = after;
     this.isContinued = isContinued;
-    this.isProven = counters.isEmpty() && !namesBlocks && !commits.isEmpty();
+    this.isProven =
+        counters.isEmpty()
+            && !namesBlocks
+            && !commits.isEmpty()
+            && commits.stream()
+                .flatMap(commit -> commit.block().links().stream())
+                .allMatch(
+                    link ->
+                        context.source().raw(link.cid()) != null
+                            || context.source().isApplied(link.cid()));
     var update = new Delta.Composite(docId, 1, collection.versionId(), Delta.Composite.ACTIVE);
     this.statement =
         new Statement(collection, new Block(update, List.of(), List.of(), null, null), counters);

@@ -106,6 +106,35 @@ class RestoredKeeperTest extends RetentionNodes {
     assertThat(events(hub)).allMatch(entry -> entry.conflicts().isEmpty());
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20})
+  void givenAKeptCommitThatSharesAFieldBlockWithACutOne_thenTheKeeperGetsTheState(int later) {
+    SimulatedNode other = node("other", true);
+    push(hub, other);
+    increment(edge, docId, 5);
+    SimulatedDisk.Copy copy = backUp();
+    other.kill();
+    write(edge, "{\"note\":\"alike\"}");
+    write(edge, "{\"note\":\"newer\"}");
+    increment(edge, docId, 20);
+    cut(edge);
+    other.start();
+    write(other, "{\"note\":\"alike\",\"load\":1}");
+    push(other, edge);
+    run(60);
+    other.kill();
+    increment(edge, docId, later);
+    run(15);
+
+    restoreHub(copy, edge);
+
+    run(200);
+    assertThat(total(hub)).isEqualTo(25 + later);
+    assertThat(readings(hub)).isEqualTo(readings(edge));
+    assertThat(hub.replica().heads()).isEqualTo(edge.replica().heads());
+    hub.assertIntact();
+  }
+
   @Test
   void givenASummary_thenTheEdgeGoesOnCuttingWithoutFingerprints() {
     SimulatedDisk.Copy copy = backUp();

@@ -59,6 +59,7 @@ final class IncomingCommit {
 
   private static final int PRUNED_BLOCKS_MAX = 16_384;
   private static final int RETURNS_MAX = 2;
+  private static final int SUMMARIES_MAX = 2;
 
   private enum State {
     /** The commit waits for a worker. */
@@ -215,7 +216,6 @@ final class IncomingCommit {
             }
             case UNKNOWN ->
                 summarize(
-                    2,
                     new DefraException(
                         ErrorCode.UNAVAILABLE,
                         "the commit is older than the history that the receiving node has kept, and"
@@ -230,15 +230,15 @@ final class IncomingCommit {
    * Merges the sender's summary of the document, and checks the commit again. The first summary
    * replaces as little history as possible, and the second one all of it.
    *
-   * @param otherwise is thrown if there is no summary, or after {@code summariesMax} of them
+   * @param otherwise is thrown if there is no summary, or after the second one
    */
-  private void summarize(int summariesMax, DefraException otherwise) {
+  private void summarize(DefraException otherwise) {
     DocId docId = commit.docId();
     CollectionVersion version = Objects.requireNonNull(collection);
     if (docId == null || version.isBranchable()) {
       throw otherwise;
     }
-    if (++summaries > summariesMax) {
+    if (++summaries > SUMMARIES_MAX) {
       services.merges.pending().refuse(commit.cid(), commit.collectionId());
       throw otherwise;
     }
@@ -301,7 +301,6 @@ final class IncomingCommit {
     if (outcome instanceof MergeOutcome.MissingBlocks missing) {
       // Senders recognize the cause by this message, which is the Go node's.
       summarize(
-          1,
           new DefraException(
               ErrorCode.BLOCK_NOT_FOUND,
               "ipld: could not find " + missing.blocks().iterator().next()));

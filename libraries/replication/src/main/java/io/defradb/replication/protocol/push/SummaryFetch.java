@@ -4,6 +4,7 @@ import io.defradb.db.DocumentSummary;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.summary.SummaryBlocks;
+import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.protocol.bitswap.BlockSession;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -59,12 +61,13 @@ final class SummaryFetch {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // every failure completes the result
-  private void fetchNext(Map<Cid, CompletableFuture<Bytes>> last, CompletableFuture<Void> result) {
+  private void fetchNext(
+      Map<Cid, CompletableFuture<Optional<Bytes>>> last, CompletableFuture<Void> result) {
     CompletableFuture.allOf(last.values().toArray(CompletableFuture<?>[]::new))
         .thenRunAsync(
             () -> {
-              last.forEach((cid, block) -> blocks.add(cid, block.join()));
-              Map<Cid, CompletableFuture<Bytes>> next = new LinkedHashMap<>();
+              last.forEach((cid, block) -> block.join().ifPresent(raw -> blocks.add(cid, raw)));
+              Map<Cid, CompletableFuture<Optional<Bytes>>> next = new LinkedHashMap<>();
               services
                   .fetching()
                   .database()
@@ -84,11 +87,18 @@ final class SummaryFetch {
             });
   }
 
-  private CompletionStage<Bytes> request(Cid cid) {
+  /** Returns nothing for a block that the sender lacks. The merge fails if it needs that block. */
+  private CompletionStage<Optional<Bytes>> request(Cid cid) {
     SubDags subDags = services.fetching().subDags();
     return session
         .fetch(cid, BLOCK_LIMIT)
-        .exceptionallyCompose(tooLarge -> subDags.fetchBlock(commit.owner(), cid));
+        .exceptionallyCompose(tooLarge -> subDags.fetchBlock(commit.owner(), cid))
+        .thenApply(Optional::of)
+        .exceptionallyCompose(
+            failure ->
+                Causes.hasCode(failure, ErrorCode.BLOCK_NOT_FOUND)
+                    ? CompletableFuture.completedFuture(Optional.empty())
+                    : CompletableFuture.failedFuture(failure));
   }
 
   private CompletionStage<Void> merge(MergeRequest request) {
