@@ -48,7 +48,21 @@ record Convergence(World world, Verdict verdict) {
         && last.author() == hub
         && !hub.hasLostDataSince(last.time())
         && !mayEvict(hub, last.type())
+        && knowsItsReceivers(hub)
         && writes.stream().allMatch(it -> it.author() == hub || world.ledger.follows(last, it));
+  }
+
+  /**
+   * Outside a fleet, a node recognizes its lost commits only at the targets of its replicators. A
+   * commit that a subscriber returns is an ordinary concurrent write.
+   */
+  private boolean knowsItsReceivers(Member hub) {
+    return world.setup.isFleet
+        || hub.node.replication().replicators().size()
+            == world
+                .devices()
+                .filter(it -> world.setup.types.stream().anyMatch(it::receives))
+                .count();
   }
 
   private void check(Member hub, Copy copy, Member other) {
