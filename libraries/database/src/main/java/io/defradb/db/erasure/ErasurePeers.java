@@ -2,6 +2,7 @@ package io.defradb.db.erasure;
 
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,6 +61,15 @@ public interface ErasurePeers {
 
   /** Returns the IDs of the hubs that have left the fleet at or after a log position. */
   default Set<String> hubsGoneSince(long seq) {
+    return Set.of();
+  }
+
+  /**
+   * Returns the IDs of the revoked devices that may keep any key of a collection, because they have
+   * reported undelivered documents of it, or have left at or after a log position with an unknown
+   * backlog.
+   */
+  default Set<String> revokedWriters(CollectionVersion collection, long seq) {
     return Set.of();
   }
 

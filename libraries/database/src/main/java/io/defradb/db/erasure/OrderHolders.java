@@ -14,11 +14,13 @@ import java.util.TreeSet;
 
 /** Derives the nodes that may have had the documents of stored orders. Not thread-safe. */
 final class OrderHolders {
+  private final Transaction transaction;
   private final ErasureRecords records;
   private final ErasurePeers peers;
   private final Collection<ErasurePeers.Node> known;
 
   OrderHolders(Transaction transaction, ErasurePeers peers, Collection<ErasurePeers.Node> known) {
+    this.transaction = transaction;
     this.records = new ErasureRecords(transaction.local());
     this.peers = peers;
     this.known = known;
@@ -59,7 +61,8 @@ final class OrderHolders {
    * @param receipts the receipts of the other nodes
    */
   Set<String> of(AcceptedOrder stored, Map<String, Receipt> receipts) {
-    String id = stored.order().id();
+    ErasureOrder order = stored.order();
+    String id = order.id();
     Deque<String> open = new ArrayDeque<>();
     records
         .holders(id)
@@ -92,6 +95,12 @@ final class OrderHolders {
           .filter(node -> node.hasLeft() && !receipts.containsKey(node.peerId()))
           .forEach(node -> found.add(node.peerId()));
     }
+    // A device with an undelivered copy names itself in its receipt, unless it is revoked first.
+    long appliedSeq = records.appliedSeq(id).orElse(Long.MAX_VALUE);
+    transaction.catalog().activeById(order.collectionId()).stream()
+        .flatMap(collection -> peers.revokedWriters(collection, appliedSeq).stream())
+        .filter(device -> !receipts.containsKey(device))
+        .forEach(found::add);
     return found;
   }
 }

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  *
  * @param group the group of the hubs that served the member then
  * @param filter as JSON
- * @param isReadable false if the member could only write the documents
+ * @param isReadable true for the right to read the documents, and false for the right to write them
  */
 public record Grant(String group, String collectionId, String filter, boolean isReadable) {
   /** More filters than this for one collection are replaced by the whole collection. */
@@ -54,9 +54,7 @@ public record Grant(String group, String collectionId, String filter, boolean is
       for (String group : groups) {
         String id = collection.collectionId();
         read.ifPresent(filter -> grants.add(new Grant(group, id, filter, true)));
-        written
-            .filter(filter -> !read.equals(written))
-            .ifPresent(filter -> grants.add(new Grant(group, id, filter, false)));
+        written.ifPresent(filter -> grants.add(new Grant(group, id, filter, false)));
       }
     }
     return grants;

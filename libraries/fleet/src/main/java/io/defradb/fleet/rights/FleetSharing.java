@@ -178,6 +178,20 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   }
 
   @Override
+  public Set<String> revokedWriters(CollectionVersion collection, long seq) {
+    FleetState state = records.state().filter(FleetState::isHub).orElse(null);
+    if (state == null) {
+      return Set.of();
+    }
+    var writers = new RevokedWriters(state, registry, collection);
+    return writers
+        .all()
+        .filter(device -> histories.leftSeq(device) >= seq || writers.hasReportedBacklog(device))
+        .map(PeerId::toString)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
   public List<String> grantedFilters(PeerId member, String collectionId) {
     return directory.grantedFilters(member, collectionId);
   }

@@ -8,11 +8,13 @@ import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.schema.CollectionVersion;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -34,6 +36,7 @@ final class PossibleHolders {
   /** The hubs that have left. What they knew about the documents' ways is lost. */
   private final Set<String> formerHubs = new HashSet<>();
 
+  private final Set<PeerId> revokedWriters = new HashSet<>();
   private final boolean hasKey;
   private final Map<String, List<DocumentTrace>> matches = new HashMap<>();
   private long tests;
@@ -44,12 +47,11 @@ final class PossibleHolders {
     this.recorder = recorder;
     this.past = past;
     this.traces = past.traces();
-    this.hasKey =
-        past.transaction()
-            .catalog()
-            .activeById(traces.collectionId())
-            .filter(collection -> collection.identity().hasKey())
-            .isPresent();
+    Optional<CollectionVersion> collection =
+        past.transaction().catalog().activeById(traces.collectionId());
+    this.hasKey = collection.filter(it -> it.identity().hasKey()).isPresent();
+    collection.ifPresent(
+        it -> new RevokedWriters(state, registry, it).all().forEach(revokedWriters::add));
     registry.formerHubs(state).forEach(peer -> formerHubs.add(peer.toString()));
   }
 
@@ -95,11 +97,15 @@ final class PossibleHolders {
         .filter(grant -> groups.contains(grant.group()))
         .anyMatch(
             grant ->
-                matching(grant.filter()).stream()
-                    .filter(
-                        it ->
-                            grant.isReadable() || hasUnknownAuthors(it) || isSuccessor(history, it))
-                    .anyMatch(it -> existedBefore(it, peer)));
+                matching(grant.filter()).stream().anyMatch(it -> mayHaveHad(history, grant, it)));
+  }
+
+  private boolean mayHaveHad(MemberHistory history, Grant grant, DocumentTrace document) {
+    if (!grant.isReadable() && revokedWriters.contains(history.peer())) {
+      return true;
+    }
+    return (grant.isReadable() || hasUnknownAuthors(document) || isSuccessor(history, document))
+        && existedBefore(document, history.peer());
   }
 
   private boolean hasUnknownAuthors(DocumentTrace document) {

@@ -134,10 +134,16 @@ class FleetErasureTest {
   }
 
   private void addBadges() {
+    addBadges("");
+  }
+
+  private void addBadges(String flowSettings) {
     SimulatedFleet.apply(
         hub,
         YAML.replace("flows:", "  type Badge { no: String @key, holder: String }\nflows:")
-            + "  - {collection: Badge, direction: up}\n");
+            + "  - {collection: Badge, direction: up"
+            + flowSettings
+            + "}\n");
     fleet.run(Duration.ofSeconds(20));
   }
 
@@ -387,6 +393,50 @@ class FleetErasureTest {
     assertThat(hub.erasures().order("Badge", List.of(badge.text()), Principal.NODE, false).nodes())
         .extracting(ErasureStatus.Node::name)
         .contains("hub-b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAKeyThatAnOfflineDeviceHasCreated_whenItIsRevokedBeforeOrAfterTheOrder_thenItIsNamed(
+      boolean isOrderFirst) {
+    addBadges();
+    List.of(hub, otherHub).forEach(SimulatedMember::kill);
+    DocId badge = createBadge(north, "Ann");
+    north.kill();
+    List.of(hub, otherHub).forEach(SimulatedMember::start);
+    if (!isOrderFirst) {
+      hub.fleet().revoke("north", true);
+    }
+    createBadge(hub, "Bob");
+    String order = eraseBadge(badge);
+    hub.fleet().revoke("north", true);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(order, "north");
+  }
+
+  @Test
+  void givenRevokedDevicesThatHaveNotReceivedAKey_thenOnlyThoseThatMayHaveCreatedItAreNamed() {
+    addBadges(", filter: 'holder = ${label.site}'");
+    createBadge(fleet.join("withholding", "", Map.of("site", "west")), "east");
+    fleet.join("offline", "", Map.of("site", "south")).kill();
+    fleet.run(Duration.ofMinutes(1));
+    SimulatedMember retired = fleet.join("retired", "", Map.of("site", "south"));
+    fleet.awaitState(hub, "retired", MemberStatus.State.OK);
+    for (String name : List.of("retired", "withholding", "offline", "north")) {
+      hub.fleet().revoke(name, true, Confirmation.GIVEN);
+    }
+    retired.kill();
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(eraseBadge(createBadge(hub, "south")), "withholding", "offline");
+  }
+
+  private String eraseBadge(DocId badge) {
+    ErasureStatus status =
+        hub.erasures().order("Badge", List.of(badge.text()), Principal.NODE, false);
+    fleet.run(Duration.ofSeconds(20));
+    return status.order().id();
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.erasure.OrderTraces;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.scope.Scopes;
+import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,6 +49,15 @@ public interface Members {
 
   /** On a hub, returns the IDs of the hubs that were revoked at or after a log position. */
   default Set<String> hubsGoneSince(long seq) {
+    return Set.of();
+  }
+
+  /**
+   * On a hub, returns the IDs of the revoked devices that may keep any key of a collection, because
+   * they have reported undelivered documents of it, or have left at or after a log position with an
+   * unknown backlog.
+   */
+  default Set<String> revokedWriters(CollectionVersion collection, long seq) {
     return Set.of();
   }
 

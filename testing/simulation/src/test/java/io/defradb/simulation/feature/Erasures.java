@@ -121,7 +121,8 @@ public final class Erasures implements Feature {
       } else if (!isOpen
           && member.isRunning()
           && member.copy(order.docId).isPresent()
-          && !hasLostReceipt(member, order, status)) {
+          && !hasLostReceipt(member, order, status)
+          && !isUnknowable(member, order.docId)) {
         verdict.fail("an erasure's status omits a copy", "%s omits %s: %s", hub, member, status);
       }
     }
@@ -137,6 +138,30 @@ public final class Erasures implements Feature {
             .filter(node -> node.peerId().equals(member.peerId))
             .anyMatch(node -> node.state() == ErasureStatus.State.CONFIRMED)
         && member.wasRestoredSince(order.time);
+  }
+
+  /**
+   * Returns whether a revoked device has created its copy by itself, and no hub has seen any of it.
+   * The hubs must allow for that only with a key, if the device had it when it reported a backlog,
+   * and if the document has never left the device's filter.
+   */
+  private boolean isUnknowable(Member member, DocId docId) {
+    Member.Revocation revocation = member.revocation().orElse(null);
+    List<Write> writes = world.ledger.below(docId, member.copy(docId).orElseThrow().heads());
+    if (revocation == null
+        || writes.isEmpty()
+        || !writes.stream().allMatch(it -> it.author() == member && !hasReachedAHub(it))) {
+      return false;
+    }
+    Write first = writes.get(0);
+    return first.type().key.isEmpty()
+        || !revocation.hadBacklog()
+        || first.time().compareTo(revocation.time()) > 0
+        || !world.ledger.sites(docId).equals(Set.of(first.authorSite()));
+  }
+
+  private boolean hasReachedAHub(Write write) {
+    return world.members().anyMatch(member -> member.isHub && member.hasEverApplied(write.cid()));
   }
 
   /**

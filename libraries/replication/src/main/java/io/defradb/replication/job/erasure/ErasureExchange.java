@@ -28,6 +28,7 @@ import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.PeerTasks;
 import io.defradb.schedule.Scheduler;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -260,6 +261,11 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   @Override
   public Set<String> hubsGoneSince(long seq) {
     return views.rules().members().hubsGoneSince(seq);
+  }
+
+  @Override
+  public Set<String> revokedWriters(CollectionVersion collection, long seq) {
+    return views.rules().members().revokedWriters(collection, seq);
   }
 
   @Override
