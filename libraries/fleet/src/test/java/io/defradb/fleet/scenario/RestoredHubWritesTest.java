@@ -139,6 +139,29 @@ class RestoredHubWritesTest {
   }
 
   @Test
+  void givenAWriteThatHasLostToADevice_whenTheOtherHubReturnsTheWinner_thenItIsNotRepeated() {
+    var plant = new Plant("both", 2);
+    plant.others.forEach(SimulatedMember::stop);
+    set(plant.hub, plant.old, "loser");
+    plant.hub.stop();
+    SimulatedDisk.Copy backup = plant.hub.disk().copy();
+    plant.pump.start();
+    set(plant.pump, plant.old, "first", "winner");
+    plant.hub.start();
+    plant.fleet.await("it has won", () -> states(plant.hub).equals(List.of("winner")));
+    plant.pump.stop();
+    plant.others.get(1).start();
+    plant.fleet.run(Duration.ofMinutes(1));
+
+    plant.hub.kill();
+    plant.hub.disk().restore(backup);
+    plant.hub.start();
+    plant.fleet.run(Duration.ofMinutes(1));
+
+    assertThat(states(plant.hub)).containsExactly("winner");
+  }
+
+  @Test
   void givenANewDeletion_whenLostUpdatesReturn_thenItStaysWithoutANote() {
     var plant = new Plant("both", 1);
     set(plant.hub, plant.old, "old1", "old2");

@@ -316,13 +316,15 @@ public record CommitProblems(
 
   /**
    * Returns whether a deletion follows a commit that the sender only repeats. An unsigned commit
-   * from another peer does not count, because that peer may have written equal values.
+   * from another node does not count, because that node may have written equal values. Outside a
+   * fleet, the sender may also share this node's signer.
    */
   private boolean isDeliveredBefore(Cid deletion, Cid cid, PeerId sender, List<Cid> heads) {
     LogEntry entry = transaction.commits().entry(cid).orElse(null);
     return entry != null
-        && entry.origin() instanceof Origin.Remote remote
-        && (entry.signer() != null || remote.peerId().equals(sender.toString()))
+        && (entry.origin() instanceof Origin.Remote remote
+            ? entry.signer() != null || remote.peerId().equals(sender.toString())
+            : entry.signer() != null && isInFleet())
         && (heads.size() == 1 || new OwnCommits(transaction.commits()).contains(deletion, entry));
   }
 

@@ -188,6 +188,9 @@ public final class CommitRecovery implements ConnectionListener {
     private final Task task;
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
+    /** A later target also lists the commits of this run that other targets have passed on. */
+    private final boolean listsEarlierRunsOnly = !deletions.hasEnded();
+
     /**
      * Whether this node has everything that the peer has from it. This lasts until the node stops.
      */
@@ -392,7 +395,10 @@ public final class CommitRecovery implements ConnectionListener {
 
     private CompletionStage<Boolean> continueAfter(
         SentPage page, Bytes position, Listing listing, boolean isComplete) {
-      deletions.examine(peer, page.commits());
+      if (listsEarlierRunsOnly) {
+        deletions.noteCreations(page.commits());
+      }
+      deletions.recordLosses(peer, page.commits());
       if (!hasSameScope(page)) {
         firstEnd = null;
         resume();

@@ -205,7 +205,7 @@ public record CommitReturn(
         continue;
       }
       applied++;
-      if (docId != null) {
+      if (docId != null && !isOfOtherMember(commit)) {
         new LostWrites(database, self, signers())
             .repeat(collection, docId, commit.cid())
             .ifPresent(problem -> replicators.warn(peer, problem));
@@ -227,6 +227,16 @@ public record CommitReturn(
       warnOfSinks(collection);
     }
     return applied + removed == lost.size();
+  }
+
+  /** Returns whether this node has only passed a commit on, so that it merges as usual. */
+  private boolean isOfOtherMember(SentCommit commit) {
+    return database
+        .read(transaction -> transaction.commits().entry(commit.cid()))
+        .map(LogEntry::signer)
+        .filter(signer -> !signers().contains(signer))
+        .flatMap(views.rules().members()::signingMember)
+        .isPresent();
   }
 
   /** Returns false for a commit that retention has removed, so that it was never lost. */

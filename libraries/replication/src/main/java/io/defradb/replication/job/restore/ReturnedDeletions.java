@@ -90,13 +90,16 @@ final class ReturnedDeletions {
     }
   }
 
-  /** Examines the commits that a peer has from this node, after the lost ones were fetched. */
-  void examine(PeerId peer, List<SentCommit> sent) {
+  synchronized boolean hasEnded() {
+    return hasEnded;
+  }
+
+  /** Notes whether a list of the commits of earlier runs has a creation of this run, too. */
+  void noteCreations(List<SentCommit> sent) {
     if (database.read(
         transaction -> sent.stream().anyMatch(it -> isCreatedAgain(transaction, it.cid())))) {
       hasCreatedAgain = true;
     }
-    recordLosses(peer, sent);
   }
 
   /** Adds the documents to the account whose new writes a returned deletion follows. */
