@@ -26,7 +26,7 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
         checkErased(write);
       } else if (!isDelivered(write)) {
         checkUndelivered(write);
-      } else if (meetsDelete(write)) {
+      } else if (meetsDelete(write) || mayLookLost(write)) {
         verdict.allowAlarm(write.type(), write.docId());
       }
     }
@@ -145,6 +145,32 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
 
   private static boolean isInAuthorsFilter(Write write) {
     return write.author().isHub || write.author().site().equals(write.site());
+  }
+
+  /**
+   * Returns whether a member has had reason to call a delivered write lost, and cannot find out
+   * that it has arrived. A restore has undone an erasure, or a device has no marker left to check.
+   */
+  private boolean mayLookLost(Write write) {
+    return world.ledger.wasErased(write.docId())
+        || world.active().anyMatch(member -> member.hasBegunAgain(write.docId()))
+        || mayLookRepeated(write);
+  }
+
+  /**
+   * Returns whether a restore has taken a deletion from the author of a write that follows a
+   * restart. The author cannot tell that from a restore at the restart, and an equal write after
+   * it.
+   */
+  private boolean mayLookRepeated(Write write) {
+    Member author = write.author();
+    return author.wasRestartedUntil(write.time())
+        && world.ledger.writes(write.docId()).stream()
+            .anyMatch(
+                other ->
+                    other.kind() == Write.Kind.DELETE
+                        && author.wasRestoredSince(other.time())
+                        && author.hasLost(other.time()));
   }
 
   /** Returns whether a node has deleted the document without knowing of the write. */

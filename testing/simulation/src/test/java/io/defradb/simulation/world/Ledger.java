@@ -49,6 +49,11 @@ public final class Ledger {
     erasers.computeIfAbsent(docId, any -> new HashSet<>()).add(issuer);
   }
 
+  /** Returns whether a member has ordered a document's erasure, even if the order is lost. */
+  public boolean wasErased(DocId docId) {
+    return erasers.containsKey(docId);
+  }
+
   public List<Write> writes() {
     return Collections.unmodifiableList(writes);
   }

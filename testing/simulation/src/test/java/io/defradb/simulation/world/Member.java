@@ -35,6 +35,8 @@ public final class Member {
   private final World world;
   private final Set<Cid> everApplied = new HashSet<>();
   private final Set<DocId> everStored = new HashSet<>();
+  private final Set<DocId> begunAgain = new HashSet<>();
+  private @Nullable Duration firstRestart;
   private Journal journal = new Journal();
   private @Nullable Map<DocId, Copy> copies;
   private Duration copiesTime = Duration.ZERO;
@@ -108,6 +110,9 @@ public final class Member {
     }
     node.disk().setFull(false);
     node.start();
+    if (firstRestart == null && journal.position() > 0) {
+      firstRestart = world.now();
+    }
     if (isJournalAhead) {
       journal = journal.upTo(node.feed().info().newestSeq());
       isJournalAhead = false;
@@ -161,6 +166,16 @@ public final class Member {
     return lastRestore.compareTo(time) >= 0;
   }
 
+  /** Returns whether it has started with an existing store at or before a time. */
+  public boolean wasRestartedUntil(Duration time) {
+    return firstRestart != null && firstRestart.compareTo(time) <= 0;
+  }
+
+  /** Returns whether it has given up the marker of a lost document, and applied an older state. */
+  public boolean hasBegunAgain(DocId docId) {
+    return begunAgain.contains(docId);
+  }
+
   /** Returns whether its disk may have lost what it wrote at a time. */
   public boolean hasLost(Duration time) {
     return losses.stream()
@@ -179,10 +194,12 @@ public final class Member {
     }
     copies = null;
     for (LogEntry entry : node.replica().log(journal.position())) {
-      if (!journal.add(entry)
+      boolean isRepeated = !journal.add(entry);
+      if (isRepeated && mayBeginAgain(entry)) {
+        begunAgain.add(entry.docId());
+      } else if (isRepeated
           && !revealsFields(entry)
           && !setsTotal(entry)
-          && !mayBeginAgain(entry)
           && !mayBeUnrecognized(entry)) {
         throw new Violation("a feed repeats an event", this + " logs " + entry);
       }
