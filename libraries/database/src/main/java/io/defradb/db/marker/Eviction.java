@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param isPermanent whether the marker never expires
  * @param isDelivered whether Kafka had the document
  * @param custody whether a keeper still has it
- * @param isCopy whether its last commit had come from another node
+ * @param isCopy whether this node had only received it, and its last commit was unsigned
  */
 public record Eviction(
     State state,
@@ -36,7 +36,9 @@ public record Eviction(
     /** The keepers that have responded lack the heads, and others have not responded. */
     UNCONFIRMED,
     /** No remaining keeper has the heads. */
-    LOST
+    LOST,
+    /** The keepers lack the heads, which this node has left with the hubs of another group. */
+    LEFT
   }
 
   /** Creates the marker of a document that a keeper has. */
@@ -87,7 +89,7 @@ public record Eviction(
 
   /**
    * Returns whether a keeper may deny the document, because this node may no longer read it and has
-   * not written it.
+   * not written it. A keeper confirms a signed commit in any case.
    *
    * @param readableSince the epoch second at which the keepers began to show this node other
    *     documents
@@ -109,6 +111,11 @@ public record Eviction(
   /** Returns whether the loss of the document is in the account. */
   public boolean isLost() {
     return custody == Custody.LOST;
+  }
+
+  /** Returns whether the last state cannot return from the keepers of this node. */
+  public boolean isUnobtainable() {
+    return custody == Custody.LOST || custody == Custody.LEFT;
   }
 
   /** Adds commits that are below the heads. */

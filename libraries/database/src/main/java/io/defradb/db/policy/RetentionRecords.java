@@ -43,7 +43,9 @@ public final class RetentionRecords {
     /** The number of markers whose documents no keeper had at the last audit. */
     MISSING_DOCUMENTS('L'),
     /** The time, in epoch seconds, at which the keepers began to show this node other documents. */
-    READABLE_SINCE('R');
+    READABLE_SINCE('R'),
+    /** The time, in epoch seconds, at which this node has left its hubs; 0 after the next audit. */
+    MOVED_AT('G');
 
     private final char tag;
 
@@ -95,6 +97,17 @@ public final class RetentionRecords {
     }
   }
 
+  /**
+   * Records a move to another group, if all keepers that are about to be replaced are still hubs.
+   * Confirmations that are void already prove nothing about these hubs.
+   */
+  public void noteMove(List<String> nextKeepers, List<String> hubs, long epochSecond) {
+    List<String> gone = idsWithout(keepers(), nextKeepers);
+    if (!gone.isEmpty() && idsWithout(gone, hubs).isEmpty() && voidCount() == 0) {
+      set(Figure.MOVED_AT, epochSecond);
+    }
+  }
+
   /** Records the filter of the documents that the keepers show to this node. */
   public void setReadable(String filter, long epochSecond) {
     if (readable().filter(before -> !before.equals(filter)).isPresent()) {
@@ -118,10 +131,14 @@ public final class RetentionRecords {
   }
 
   private void voidUnlessKept(List<String> before, List<String> after) {
-    List<String> kept = after.stream().map(RetentionRecords::peerId).toList();
-    if (!before.stream().map(RetentionRecords::peerId).allMatch(kept::contains)) {
+    if (!idsWithout(before, after).isEmpty()) {
       voidConfirmations("a keeper was removed");
     }
+  }
+
+  private static List<String> idsWithout(List<String> keepers, List<String> others) {
+    List<String> ids = others.stream().map(RetentionRecords::peerId).toList();
+    return keepers.stream().map(RetentionRecords::peerId).filter(id -> !ids.contains(id)).toList();
   }
 
   private static String peerId(String keeper) {
@@ -174,6 +191,7 @@ public final class RetentionRecords {
   /** Records that all evicted documents were examined. */
   public void endVoid() {
     local.delete(Space.RETENTION, key(VOID));
+    local.delete(Space.RETENTION, key(Figure.MOVED_AT.tag));
   }
 
   /** Returns whether this node has confirmed documents to another node. */

@@ -27,7 +27,7 @@ final class Candidate {
   /** The estimated bytes that the removal frees. */
   long bytes;
 
-  /** Whether the document's only head has come from another node. */
+  /** Whether this node has only received the document, and its only head is unsigned. */
   boolean isCopy;
 
   /** {@code null} until it is decided. */

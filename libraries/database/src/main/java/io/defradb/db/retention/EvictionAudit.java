@@ -48,6 +48,7 @@ public final class EvictionAudit {
   private final List<String> currentKeepers;
   private final long voidCount;
   private final long readableSince;
+  private final long movedAt;
   private final List<DocId> samples = new ArrayList<>();
   private @Nullable DocId next = DocumentKey.docId(new UUID(0, 0));
   private long markers;
@@ -66,6 +67,7 @@ public final class EvictionAudit {
     this.currentKeepers = records.currentKeepers();
     this.voidCount = records.voidCount();
     this.readableSince = records.get(Figure.READABLE_SINCE);
+    this.movedAt = records.get(Figure.MOVED_AT);
   }
 
   /** Begins the audits that are due. */
@@ -170,7 +172,7 @@ public final class EvictionAudit {
             });
     result.forEach(
         (docId, custody) -> {
-          missing += custody == Custody.KEPT ? 0 : 1;
+          missing += custody == Custody.KEPT || custody == Custody.LEFT ? 0 : 1;
           if (custody == Custody.UNCONFIRMED && unconfirmed++ < AccountStore.NAMED_MAX) {
             samples.add(docId);
           }
@@ -187,9 +189,7 @@ public final class EvictionAudit {
       Eviction marker = document.eviction();
       if (marker != null && marker.heads().equals(claim.heads())) {
         Custody custody =
-            !lacking.contains(claim)
-                ? Custody.KEPT
-                : isFinal || marker.isLost() ? Custody.LOST : Custody.UNCONFIRMED;
+            lacking.contains(claim) ? custodyIfLacking(marker, isFinal) : Custody.KEPT;
         result.put(claim.docId(), custody);
         if (custody != marker.custody()) {
           document.put(marker.with(custody));
@@ -212,6 +212,16 @@ public final class EvictionAudit {
                   .log("No keeper has documents that this node has evicted"));
     }
     return result;
+  }
+
+  private Custody custodyIfLacking(Eviction marker, boolean isFinal) {
+    if (marker.isUnobtainable()) {
+      return marker.custody();
+    }
+    if (marker.custody() == Custody.KEPT && movedAt > 0 && marker.epochSecond() <= movedAt) {
+      return Custody.LEFT;
+    }
+    return isFinal ? Custody.LOST : Custody.UNCONFIRMED;
   }
 
   /** Ends a complete pass, and returns whether another one is needed later. */

@@ -140,11 +140,13 @@ public final class Retention {
    * Replaces the keepers of a collection, also those of earlier policies, as a fleet does when its
    * hubs change. Set a policy with them afterwards.
    *
+   * @param hubs the peer IDs of the hubs of all groups
    * @param readable the filter of the documents that they show to this node; empty = none
    * @param awaited why nothing may be removed yet although they confirm it; empty = no such reason
    */
   public void replaceKeepers(
-      String collection, List<String> keepers, String readable, String awaited) {
+      String collection, List<String> keepers, List<String> hubs, String readable, String awaited) {
+    long now = context.clock().instant().getEpochSecond();
     ConflictRetry.OWN.commit(
         context.database(),
         transaction ->
@@ -154,15 +156,16 @@ public final class Retention {
                 .map(version -> new RetentionRecords(transaction, version))
                 .ifPresent(
                     records -> {
+                      records.noteMove(keepers, hubs, now);
                       records.replaceKeepers(keepers, awaited);
-                      records.setReadable(readable, context.clock().instant().getEpochSecond());
+                      records.setReadable(readable, now);
                     }));
     context.peers().audit();
   }
 
   /**
-   * Deletes the markers of the lost ones among some documents, and returns these. An older state of
-   * such a document can then return, and its key can be written again.
+   * Deletes the markers of the documents that no keeper has, among some, and returns these. An
+   * older state of such a document can then return, and its key can be written again.
    */
   public List<DocId> releaseLost(CollectionVersion collection, List<DocId> docIds) {
     return context
@@ -175,7 +178,7 @@ public final class Retention {
                     removal.transaction().markers().of(collection.collectionId(), docId);
                 Eviction marker = markers.eviction();
                 if (marker != null
-                    && marker.isLost()
+                    && marker.isUnobtainable()
                     && marker.state() != Eviction.State.CLEARING) {
                   markers.delete(MarkerIndex.EVICTION);
                   removal.noteDigestChange();

@@ -4,13 +4,13 @@ import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.EntryCollections;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
-import io.defradb.db.log.Origin;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.removal.Footprint;
@@ -230,9 +230,11 @@ final class Selection {
         candidates.computeIfAbsent(docId, any -> new Candidate(docId, tip, isCut));
     candidate.seqs.add(entry.seq());
     candidate.isCopy =
-        tip.heads().size() == 1
-            && entry.origin() instanceof Origin.Remote
-            && entry.kind() == LogEntry.Kind.DOCUMENT;
+        !isCut
+            && tip.heads().size() == 1
+            && entry.kind() == LogEntry.Kind.DOCUMENT
+            && entry.signer() == null
+            && !new OwnCommits(transaction.commits()).hasAny(tip.heads(), 0, any -> true);
     candidate.bytes += size;
     bytes += size;
     selected++;

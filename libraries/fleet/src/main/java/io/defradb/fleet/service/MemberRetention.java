@@ -55,6 +55,7 @@ record MemberRetention(Retention retention, FleetStore store) {
         retention.replaceKeepers(
             collection,
             keepers,
+            state.charter().hubs().stream().map(hub -> hub.peer().toString()).toList(),
             description
                 .access(self.role(), self.name(), self.labels(), collection)
                 .readable()

@@ -16,6 +16,9 @@ import io.defradb.db.json.JsonDocuments;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
+import io.defradb.fleet.Confirmation;
+import io.defradb.fleet.FleetCheck;
+import io.defradb.fleet.MemberChange;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -396,6 +399,73 @@ class FleetRetentionTest {
 
     assertThat(count).isCompletedWithValue(1L);
     assertThat(names(device)).containsExactly("b");
+  }
+
+  @Test
+  void givenEvictedDocumentsOutsideTheFlows_whenTheHubIsRestored_thenOnlyTheLostOneIsReported() {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "")
+                .replace("name: String", "name: String n: Int")
+                .replace("direction: up", "direction: both, filter: \"n = 0\"")
+            + "retention: [{collection: Reading, evictAfter: 30s}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    DocId kept = open(fleet.hub, "kept");
+    DocId lost = open(fleet.hub, "lost");
+    fleet.await("the device has both", () -> names(device).size() == 2);
+    fleet.hub.replica().update(READING, kept, "{\"name\":\"by the hub\"}");
+    device.replica().update(READING, kept, "{\"name\":\"concurrently\"}");
+    fleet.run(Duration.ofSeconds(2));
+    var backup = fleet.hub.disk().copy();
+    device.replica().update(READING, lost, "{\"name\":\"by the device\"}");
+    fleet.await("the hub has the write", () -> names(fleet.hub).contains("by the device"));
+    fleet.hub.replica().update(READING, lost, "{\"name\":\"above it\"}");
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    SimulatedFleet.apply(fleet.hub, yaml.replace("n = 0", "n = 1"));
+    fleet.run(Duration.ofSeconds(10));
+
+    device.kill();
+    fleet.hub.kill();
+    fleet.hub.disk().restore(backup);
+    fleet.hub.start();
+    SimulatedFleet.apply(fleet.hub, yaml.replace("n = 0", "n = 1"));
+    device.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(device.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.KEEPER_LOST, READING, 1, List.of(lost)));
+  }
+
+  @Test
+  void givenAMoveToAnotherGroup_thenOnlyWhatTheNewHubLosesIsReported() {
+    String yaml =
+        YAML.replace("{name: hub-b}]", "{name: hub-b, group: far}]\ngroups: {far: {region: far}}")
+                .replace("name: String", "name: String @key")
+            + "retention: [{collection: Reading, evictAfter: 10s}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember hubB = fleet.joinHub("hub-b");
+    SimulatedMember device = fleet.join("pump", "device", Map.of("region", "near"));
+    create(device, "before");
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    var backup = hubB.disk().copy();
+
+    var change = new MemberChange("pump", "", Map.of("region", "far"), Set.of());
+    fleet.hub.fleet().change(change, Confirmation.GIVEN);
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(device.replication().account().entries()).isEmpty();
+    var request = new FleetCheck.Request(List.of("pump"), Map.of(), List.of(), false, 20);
+    CompletableFuture<FleetCheck> check = fleet.hub.fleet().check(request).toCompletableFuture();
+    fleet.await("the check has ended", check::isDone);
+    assertThat(check.join().result()).isEqualTo(FleetCheck.Result.EQUAL);
+
+    DocId lost = create(device, "afterwards");
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    hubB.kill();
+    hubB.disk().restore(backup);
+    hubB.start();
+    var expected = List.of(AccountEntry.of(Reason.KEEPER_LOST, READING, 1, List.of(lost)));
+    fleet.await("it knows", () -> device.replication().account().entries().equals(expected));
   }
 
   @Test

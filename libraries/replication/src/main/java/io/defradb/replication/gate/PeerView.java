@@ -303,8 +303,20 @@ public abstract sealed class PeerView permits OpenView, FleetView {
    * Returns whether the peer may learn that this node has a commit which the peer names, although
    * it may no longer read the document. Nobody can guess the CID of a signed commit.
    */
-  public boolean mayConfirm(LogEntry entry) {
-    return entry.signer() != null && sharesRights();
+  public boolean mayConfirm(CollectionVersion collection, LogEntry entry) {
+    return sharesRights()
+        && LoggedCollection.id(transaction, entry).equals(collection.collectionId())
+        && (entry.signer() != null || wasReadable(collection, entry));
+  }
+
+  /** Returns whether a member may have received a commit under an earlier filter. */
+  private boolean wasReadable(CollectionVersion collection, LogEntry entry) {
+    DocId docId = entry.docId();
+    return rules.members().grantedFilters(peer, collection.collectionId()).stream()
+        .map(filter -> views.scopes().matching(transaction, collection, filter))
+        .anyMatch(
+            scope ->
+                scope.isWhole() || (docId != null && entry.seq() <= scope.lastSharedSeq(docId)));
   }
 
   /**

@@ -127,6 +127,12 @@ public final class Copy {
                 .get(RetentionRecords.Figure.READABLE_SINCE));
   }
 
+  /** Returns whether the document was evicted, and has stayed with the hubs of another group. */
+  public boolean isWithFormerHubs() {
+    Eviction marker = forgotten.eviction();
+    return marker != null && marker.custody() == Eviction.Custody.LEFT;
+  }
+
   /** Returns whether the account has the document as evicted and lost. */
   public boolean isKnownLost() {
     Eviction marker = forgotten.eviction();

@@ -33,9 +33,6 @@ final class ShownDocuments {
   private final Scope sent;
   private final Scope wanted;
 
-  /** The filters by which this hub has ever let the peer read the collection. */
-  private final List<String> granted;
-
   /** Prepares the decisions. Throws if {@code filter}, which the peer has sent, does not fit. */
   ShownDocuments(PeerView view, Views views, CollectionVersion collection, String filter) {
     this.view = view;
@@ -47,7 +44,6 @@ final class ShownDocuments {
     Scope readable = view.scope(collection.collectionId());
     this.sent = readable.isWhole() ? scope(view.sentFilter(collection).orElse("")) : readable;
     this.wanted = scope(filter);
-    this.granted = views.rules().members().grantedFilters(view.peer(), collection.collectionId());
   }
 
   private Scope scope(String filter) {
@@ -105,14 +101,6 @@ final class ShownDocuments {
     return view.mayKnow(collection, entry) || view.mayCheckDelivery(entry);
   }
 
-  /** Returns whether a member may have received a commit under an earlier filter. */
-  private boolean wasReadable(DocId docId, LogEntry entry) {
-    return view.sharesRights()
-        && granted.stream()
-            .map(filter -> scopes.matching(transaction, collection, filter))
-            .anyMatch(scope -> scope.isWhole() || entry.seq() <= scope.lastSharedSeq(docId));
-  }
-
   private Copy copy(DocId docId) {
     return new Copy(transaction, collection, docId);
   }
@@ -128,7 +116,7 @@ final class ShownDocuments {
     Holding holding =
         copy.holding(
             named.heads(),
-            entry -> mayKnow(entry) || view.mayConfirm(entry) || wasReadable(docId, entry),
+            entry -> mayKnow(entry) || view.mayConfirm(collection, entry),
             view.mayKnowRemoved(collection, docId));
     List<Cid> heads = shownHeads(docId, copy);
     if (holding == Holding.ALL

@@ -118,8 +118,12 @@ public final class KeeperReader {
       Eviction eviction = markers.eviction();
       boolean isRemoved =
           markers.fingerprint(head) > 0 || (eviction != null && eviction.contains(head));
-      if (!(entry != null && docId.equals(entry.docId()) && view.mayKnow(collection, entry))
-          && !(isRemoved && view.mayKnowRemoved(collection, docId))) {
+      boolean isShown =
+          entry != null
+              && docId.equals(entry.docId())
+              && (view.mayKnow(collection, entry)
+                  || (!claim.isCut() && view.mayConfirm(collection, entry)));
+      if (!isShown && !(isRemoved && view.mayKnowRemoved(collection, docId))) {
         return denied;
       }
     }

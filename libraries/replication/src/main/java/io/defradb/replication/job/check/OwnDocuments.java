@@ -188,7 +188,9 @@ final class OwnDocuments {
     Duty duty = Duty.NONE;
     if (copy.presence() == Presence.EVICTED && hasMarkers && isVisible(docId)) {
       heads = copy.heads();
-      duty = copy.mayBeHidden(collection) ? Duty.IF_STORED : Duty.FULL;
+      if (!copy.isWithFormerHubs()) {
+        duty = copy.mayBeHidden(collection) ? Duty.IF_STORED : Duty.FULL;
+      }
     } else if (isStored && isVisible(docId)) {
       heads = sent.sharedHeads(docId, copy.heads());
       if (!heads.isEmpty()) {

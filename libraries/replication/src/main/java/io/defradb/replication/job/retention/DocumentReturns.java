@@ -176,7 +176,7 @@ public record DocumentReturns(
               ErrorCode.UNAVAILABLE,
               "the document was evicted, and no keeper has returned its history: "
                   + (!lost.isEmpty()
-                      ? "its last state is lost. Repeat the request for an older state, or create it again"
+                      ? "its last state is lost, or is with the hubs of a former group. Repeat the request for an older state, or create it again"
                       : errors.isEmpty() ? "no peer is connected" : explain(collection, errors)),
               "DocID",
               lost.isEmpty() ? evicted.get(0).docId() : lost.get(0).text()));
