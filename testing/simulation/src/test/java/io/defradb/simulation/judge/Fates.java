@@ -88,16 +88,23 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
   }
 
   /**
-   * Returns whether the author has deleted the document again, and no hub has a copy to correct.
+   * Returns whether the author has deleted the document again or has applied a later deletion, and
+   * no hub has a copy to correct.
    */
   static boolean isVoid(World world, Write write) {
-    return world.ledger.isRetracted(write)
+    return (world.ledger.isRetracted(write) || isDeletedSince(world, write))
         && world
             .hubs()
             .noneMatch(
                 hub ->
                     world.ledger.writes(write.docId()).stream()
                         .anyMatch(it -> hub.journal().has(it.cid())));
+  }
+
+  private static boolean isDeletedSince(World world, Write write) {
+    return world.ledger.writes(write.docId()).stream()
+        .filter(it -> it.kind() == Write.Kind.DELETE && write.author().journal().has(it.cid()))
+        .anyMatch(deletion -> world.ledger.follows(deletion, write));
   }
 
   private void requireAlarm(Write write, String rule) {
