@@ -165,6 +165,10 @@ final class DatabaseServices implements AutoCloseable {
     return engine.database().lastSeq();
   }
 
+  String feedId() {
+    return engine.feedState().feedId();
+  }
+
   /** Returns the registered consumers of the change feed. */
   List<FeedConsumer> consumers() {
     return httpApiFactory.feed().consumers();

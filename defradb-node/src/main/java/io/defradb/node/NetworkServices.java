@@ -41,7 +41,11 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
             fleet::rules,
             peerKey,
             new ServedDatabase(
-                database.database(), events, database.retention(), database.erasures()),
+                database.database(),
+                events,
+                database.retention(),
+                database.erasures(),
+                database.feedId()),
             InstantSource.system(),
             random);
     try {

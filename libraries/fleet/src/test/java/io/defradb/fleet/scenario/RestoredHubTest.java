@@ -11,6 +11,7 @@ import io.defradb.db.DocumentSummary;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
+import io.defradb.db.feed.FeedState;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.summary.CounterSum;
@@ -29,6 +30,7 @@ import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedStaff;
+import io.defradb.storage.KeyValueStore;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -507,5 +509,77 @@ class RestoredHubTest {
     assertThat(office.replication().account().entries())
         .containsExactly(AccountEntry.of(Reason.RETURN_REJECTED, "Employee", 1, List.of(ann)));
     assertThat(check(firm)).containsExactly(FleetCheck.Result.DIFFERENT);
+  }
+
+  private List<String> lostWrites() {
+    return hub.replication().warnings().stream()
+        .filter(it -> it.cause().equals("lost_write"))
+        .flatMap(it -> it.samples().stream())
+        .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"update, false", "update, true", "create, true", "nothing, true"})
+  void givenAWriteThatEqualsALostCommit_whenLaterLostCommitsReplaceIt_thenTheHubHasANote(
+      String write, boolean isRestarted) {
+    SimulatedMember panel = fleet.join("panel", "panel", Map.of());
+    fleet.run(Duration.ofSeconds(35));
+    SimulatedDisk.Copy empty = hub.disk().copy();
+    String json = "{\"name\":\"m\",\"note\":\"new\"}";
+    DocId docId = hub.replica().create(READING, json, EncryptionChoice.NONE);
+    SimulatedDisk.Copy created = hub.disk().copy();
+    change(hub, docId, "{\"note\":\"%d\"}", 2);
+    if (write.equals("create")) {
+      hub.replica().delete(READING, docId);
+      fleet.run(Duration.ofSeconds(5));
+    }
+    panel.stop();
+    hub.kill();
+    hub.disk().restore(write.equals("create") ? empty : created);
+    if (isRestarted) {
+      hub.disk().open(() -> true).write(FeedState.renewal(), KeyValueStore.Durability.SYNC);
+    }
+    hub.start();
+    if (write.equals("create")) {
+      hub.replica().create(READING, json, EncryptionChoice.NONE);
+    }
+    change(hub, docId, "{\"note\":\"%d\"}", write.equals("update") ? 1 : 0);
+    if (isRestarted) {
+      hub.stop();
+      hub.start();
+    }
+
+    panel.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(readings(hub)).isEqualTo(readings(panel));
+    assertThat(lostWrites()).isEqualTo(write.equals("nothing") ? List.of() : List.of(docId.text()));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"note, 1, true", "note, 30, true", "site, 1, false"})
+  void givenNewWritesOfTheHub_whenAWriteLosesInASummary_thenTheHubHasANote(
+      String field, int writes, boolean isLost) {
+    SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "north"));
+    DocId docId = create(meter);
+    fleet.run(Duration.ofSeconds(10));
+    change(hub, docId, "{\"total\":1}", 1);
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    change(meter, docId, "{\"note\":\"%d\"}", 10);
+    change(meter, docId, "{\"total\":1}", 10);
+    assertThat(cutCommits(meter)).isGreaterThan(10);
+    meter.stop();
+    restore(copy);
+    change(
+        hub,
+        docId,
+        field.equals("note") ? "{\"note\":\"hub %d\"}" : "{\"site\":\"north\"}",
+        writes);
+
+    meter.start();
+    fleet.await("the hub has the total", () -> total(hub) == 18);
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(lostWrites()).isEqualTo(isLost ? List.of(docId.text()) : List.of());
   }
 }

@@ -61,7 +61,11 @@ public final class DeviceServices implements AutoCloseable {
             rules,
             key,
             new ServedDatabase(
-                database.database(), database.events(), database.retention(), database.erasures()),
+                database.database(),
+                database.events(),
+                database.retention(),
+                database.erasures(),
+                ""),
             clock,
             random,
             new Scheduler(host.loop(), workers, random));

@@ -113,6 +113,7 @@ final class PushingServices implements AutoCloseable {
         new HubWrites(
             database,
             did,
+            context.served().feedId(),
             () -> transport.views.rules().members().isHub(host.id()),
             recovery,
             receiving.warnings,

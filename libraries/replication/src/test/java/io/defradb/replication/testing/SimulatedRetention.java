@@ -39,7 +39,7 @@ public final class SimulatedRetention implements Retention.Worker {
         new Retention(database, replica.store(), feed, clock, JsonFilters::parse, orders, this);
     reclaimer = new Reclaimer(database, replica.store(), feed, orders, this::check);
     erasures = new Erasures(database, feed, reclaimer, JsonFilters::parse, clock);
-    this.served = new ServedDatabase(database, replica.events(), retention, erasures);
+    this.served = new ServedDatabase(database, replica.events(), retention, erasures, feed.id());
   }
 
   /** Starts the rounds of retention, reclaiming and erasure. */

@@ -40,10 +40,11 @@ import java.util.function.BooleanSupplier;
  * its devices for the commits that it has lost, because they may be offline for months. They return
  * these commits like any others, so the hub finds them in its log by their signatures, and passes
  * them to {@link LostWrites} and {@link ReturnedDeletions}. A write that stays displaced gets a
- * warning. Thread-safe and non-blocking.
+ * warning, and so does one that {@link ReplacedWrites} finds. Thread-safe and non-blocking.
  *
  * <pre>
- * 'e' -> the position up to which the log is examined, in the space of replicators
+ * 'e' -> the position up to which the log is examined, the feed's ID, and the end of the log when
+ *        that ID has replaced another, in the space of replicators
  * </pre>
  */
 public final class HubWrites {
@@ -55,6 +56,14 @@ public final class HubWrites {
 
   private final Database database;
   private final String self;
+  private final String feedId;
+
+  /** The end of the log after the last restore that has renewed the feed; 0 = none. */
+  private final long renewedSeq;
+
+  /** Later commits of this node may have been made without knowledge of lost commits. */
+  private final long restoredSeq;
+
   private final BooleanSupplier isHub;
   private final ReturnedDeletions deletions;
   private final Warnings warnings;
@@ -68,21 +77,31 @@ public final class HubWrites {
   public HubWrites(
       Database database,
       String self,
+      String feedId,
       BooleanSupplier isHub,
       CommitRecovery recovery,
       Warnings warnings,
       Scheduler scheduler) {
     this.database = database;
     this.self = self;
+    this.feedId = feedId;
     this.isHub = isHub;
     this.deletions = recovery.deletions();
     this.warnings = warnings;
     this.task = scheduler.task("Looking for displaced writes", Backoff.LOCAL, () -> run().now());
-    try (Transaction transaction = database.begin(true)) {
-      byte[] value = transaction.local().get(Space.REPLICATOR, KEY);
-      long newest = transaction.log().newestSeq();
-      stored = value == null ? -1 : new ByteSource(value).varint();
-      position = value == null ? newest : Math.min(stored, newest);
+    long newest = database.read(transaction -> transaction.log().newestSeq());
+    ByteSource in =
+        database
+            .read(it -> Optional.ofNullable(it.local().get(Space.REPLICATOR, KEY)))
+            .map(ByteSource::new)
+            .orElse(null);
+    stored = in == null ? -1 : in.varint();
+    position = in == null ? newest : Math.min(stored, newest);
+    boolean isRenewed = in != null && (in.isAtEnd() || !in.text().equals(feedId));
+    renewedSeq = isRenewed ? newest : in == null ? 0 : in.varint();
+    restoredSeq = renewedSeq > 0 ? renewedSeq : newest;
+    if (isRenewed) {
+      store(position);
     }
   }
 
@@ -95,6 +114,7 @@ public final class HubWrites {
 
   private Outcome run() {
     List<Received> found = new ArrayList<>();
+    List<LogEntry> candidates = new ArrayList<>();
     long last = position;
     int count = 0;
     try (Transaction transaction = database.begin(true);
@@ -105,12 +125,18 @@ public final class HubWrites {
         last = entry.seq();
         count++;
         read(entry, transaction).ifPresent(found::add);
+        if (ReplacedWrites.mayConcern(entry, self)) {
+          candidates.add(entry);
+        }
       }
     }
     found.stream().filter(Received::isReturned).forEach(this::examineReturned);
     found.forEach(this::warnOfDisplaced);
+    database
+        .read(transaction -> new ReplacedWrites(transaction, self, restoredSeq).find(candidates))
+        .forEach(it -> warn(it.collection(), it.docId(), it.detail(), Cure.NONE));
     position = last;
-    if (!found.isEmpty() || stored < 0 || last - stored >= ENTRIES_MAX) {
+    if (!found.isEmpty() || !candidates.isEmpty() || stored < 0 || last - stored >= ENTRIES_MAX) {
       store(last);
     }
     return count < ENTRIES_MAX ? Outcome.DONE : Outcome.AGAIN;
@@ -178,7 +204,8 @@ public final class HubWrites {
     CollectionVersion collection = commit.collection;
     new LostWrites(database, self, Set.of(self))
         .repeat(collection, commit.docId, commit.cid)
-        .ifPresent(problem -> warn(commit, problem.detail(), Cure.NONE));
+        .ifPresent(
+            problem -> warn(collection.name(), commit.docId.text(), problem.detail(), Cure.NONE));
     deletions.recordLosses(
         PeerId.parse(commit.peerId),
         List.of(
@@ -193,7 +220,8 @@ public final class HubWrites {
       if (!commit.collection.isSecret(field)
           && !database.read(it -> cure.hasHappened(it, commit.collection.name(), commit.docId))) {
         warn(
-            commit,
+            commit.collection.name(),
+            commit.docId.text(),
             "a write of this hub did not win against a concurrent commit. Write the value again if"
                 + " it is needed. Field: "
                 + field,
@@ -202,19 +230,14 @@ public final class HubWrites {
     }
   }
 
-  private void warn(Received commit, String detail, Cure cure) {
+  private void warn(String collection, String docId, String detail, Cure cure) {
     warnings.add(
-        Cause.LOST_WRITE.label(),
-        commit.collection.name(),
-        commit.docId.text(),
-        detail,
-        Warnings.Lifetime.PASSING,
-        cure);
+        Cause.LOST_WRITE.label(), collection, docId, detail, Warnings.Lifetime.PASSING, cure);
   }
 
   /** Stores the position, unless the disk is full. The next start then reads more entries. */
   private void store(long seq) {
-    byte[] value = new ByteSink().varint(seq).toBytes();
+    byte[] value = new ByteSink().varint(seq).text(feedId).varint(renewedSeq).toBytes();
     try {
       ConflictRetry.OWN.commit(database, it -> it.local().put(Space.REPLICATOR, KEY, value));
       stored = seq;

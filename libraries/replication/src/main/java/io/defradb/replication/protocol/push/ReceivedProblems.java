@@ -82,6 +82,15 @@ final class ReceivedProblems {
         .forEach(problem -> log.add(commit.owner(), problem));
   }
 
+  /**
+   * Warns of a write that has lost in a summary. No head is left by which the warning could end.
+   */
+  void warnOfSummarized(Problem lost) {
+    if (!isDevice.getAsBoolean()) {
+      warn(lost, Cure.NONE);
+    }
+  }
+
   /** A device leaves a conflict between the commits of other members to them and to the hubs. */
   private boolean isConflictOfOthers(Problem problem) {
     return CONFLICTS.contains(problem.cause())

@@ -1,9 +1,13 @@
 package io.defradb.replication.protocol.push;
 
+import io.defradb.db.BlockMerger;
+import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.MergeOutcome;
+import io.defradb.db.Transaction;
 import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.summary.SummaryBlocks;
+import io.defradb.document.DocId;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -11,12 +15,15 @@ import io.defradb.libp2p.protocol.bitswap.BlockSession;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.protocol.subdag.SubDags;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +36,8 @@ final class SummaryFetch {
   private static final Logger LOG = Loggers.get("net");
   private static final Duration BLOCK_LIMIT = Duration.ofSeconds(10);
   private static final int UNDER_WAY_MAX = 64;
+  private static final String LOST =
+      "a write in the summary of a cut history did not win against a concurrent commit. Write the value again if it is needed";
 
   private final IncomingCommit.Services services;
   private final CollectionVersion collection;
@@ -57,7 +66,55 @@ final class SummaryFetch {
     fetchNext(Map.of(), fetched);
     return fetched
         .whenComplete((done, failure) -> session.close())
-        .thenCompose(done -> merge(commit.merge(blocks.all()).with(summary)));
+        .thenApply(done -> services.fetching().database().read(this::findLostWrites))
+        .thenCompose(
+            lost ->
+                merge(commit.merge(blocks.all()).with(summary))
+                    .thenRun(() -> lost.forEach(services.problems()::warnOfSummarized)));
+  }
+
+  /**
+   * Returns the summary's values that lose against higher changes of this node. The merge omits
+   * their commits, so the log has no conflict. A node with a cut history cannot tell whether it has
+   * had these commits.
+   */
+  private List<Problem> findLostWrites(Transaction transaction) {
+    DocId docId = Objects.requireNonNull(commit.docId());
+    CommitReader commits = transaction.commits();
+    if (transaction.markers().of(collection.collectionId(), docId).cut() != null) {
+      return List.of();
+    }
+    return commits.heads(docId).stream()
+        .flatMap(heads -> heads.fields().stream())
+        .filter(own -> loses(own, transaction))
+        .map(
+            own ->
+                new Problem(
+                    Cause.LOST_WRITE, collection.name(), docId.text(), own.fieldName(), "", LOST))
+        .toList();
+  }
+
+  private boolean loses(CommitReader.FieldHeads own, Transaction transaction) {
+    String name = own.fieldName();
+    DocumentSummary.Field theirs = summary.fields().get(name);
+    BlockMerger merger = transaction.merger();
+    return theirs != null
+        && collection.field(name).filter(it -> !it.crdt().isCounter()).isPresent()
+        && !collection.isSecret(name)
+        && !theirs.heads().stream().allMatch(merger::isApplied)
+        && height(theirs.heads(), transaction) < height(own.heads(), transaction);
+  }
+
+  private long height(List<Cid> heads, Transaction transaction) {
+    return heads.stream()
+        .flatMap(
+            cid ->
+                Optional.ofNullable(blocks.all().getOrDefault(cid, transaction.commits().raw(cid)))
+                    .map(raw -> transaction.merger().decode(cid, raw))
+                    .stream())
+        .mapToLong(block -> block.delta().priority())
+        .max()
+        .orElse(0);
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // every failure completes the result
