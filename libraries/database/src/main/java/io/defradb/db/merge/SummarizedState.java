@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  *
  * @param fields the heads of each field, by its name
  * @param sums of the Int counters, by their names
- * @param signers of the heads; empty for an unsigned head
+ * @param signers the height of each signer's highest head. An unsigned head has the empty signer
  * @param hasApplied tests whether the state is known to include a block
  */
 record SummarizedState(
@@ -24,7 +24,7 @@ record SummarizedState(
     Map<String, List<Head>> fields,
     Map<String, CounterSum> sums,
     Set<String> floatCounters,
-    Set<String> signers,
+    Map<String, Long> signers,
     Predicate<Cid> hasApplied) {
 
   static long height(List<Head> heads) {
@@ -70,7 +70,7 @@ record SummarizedState(
             CounterSum.series(increment.getKey(), delta, () -> signer), delta.priority());
       }
     }
-    return signers.contains(signer) && supersedes(other);
+    return head.height() < signers.getOrDefault(signer, 0L) && supersedes(other);
   }
 
   private boolean supersedes(SummarizedState other) {

@@ -60,6 +60,9 @@ final class SummaryMerge {
   /** Far above any real height, which a summary cannot prove, and far below an overflow. */
   private static final long HEIGHT_MAX = 1L << 48;
 
+  /** Maximum number of commits whose parents are compared with the heads. */
+  private static final int SEARCHED_MAX = 4_096;
+
   private final BlockMerger merger;
   private final CommitReader reader;
   private final LocalState local;
@@ -114,9 +117,13 @@ final class SummaryMerge {
     endEviction();
     SummarizedState own = ownState(cut);
     SummarizedState theirs = theirState();
-    List<Head> heads = new ArrayList<>(notBelow(own, theirs));
+    Set<Cid> ancestors =
+        ancestors(Stream.concat(own.heads().stream(), theirs.heads().stream()).toList());
+    List<Head> heads = new ArrayList<>(notBelow(own, theirs, ancestors));
     boolean isConcurrent = !theirs.heads().containsAll(heads);
-    notBelow(theirs, own).stream().filter(head -> !heads.contains(head)).forEach(heads::add);
+    notBelow(theirs, own, ancestors).stream()
+        .filter(head -> !heads.contains(head))
+        .forEach(heads::add);
     List<PlannedCommit> commits = select(own, heads);
     Map<String, CounterSum> sums = mergeSums(own, theirs, onInexact);
     List<String> changed =
@@ -150,7 +157,9 @@ final class SummaryMerge {
       throw MergeSource.fault("a summary without commits");
     }
     record.setHeads(heads.isEmpty() ? own.heads() : heads);
-    keepHighestFieldHeads();
+    if (!commits.isEmpty()) {
+      keepHighestFieldHeads();
+    }
     List<DefraException> violations = new ArrayList<>();
     document.store(violations::add);
     admission.requireApplicable(offered); // a filter tests the result
@@ -268,16 +277,31 @@ final class SummaryMerge {
     return source.requireBlock(cid).delta();
   }
 
-  private Set<String> signers(List<Head> heads) {
-    return heads.stream().map(head -> signer(head.cid())).collect(Collectors.toSet());
+  private Map<String, Long> signers(List<Head> heads) {
+    return heads.stream()
+        .collect(Collectors.toMap(head -> signer(head.cid()), Head::height, Math::max));
   }
 
   private String signer(Cid commit) {
     return Objects.requireNonNullElse(context.signer(commit, source.requireBlock(commit)), "");
   }
 
+  /** Returns the parents that the available commits name, down to the lowest of some heads. */
+  private Set<Cid> ancestors(List<Head> heads) {
+    long lowest = heads.stream().mapToLong(Head::height).min().orElse(0);
+    Set<Cid> found = new HashSet<>();
+    Deque<Cid> open = new ArrayDeque<>(heads.stream().map(Head::cid).toList());
+    for (int i = 0; i < SEARCHED_MAX && !open.isEmpty(); i++) {
+      Block commit = source.block(open.remove());
+      if (commit != null && commit.delta().priority() > lowest) {
+        commit.heads().stream().filter(found::add).forEach(open::add);
+      }
+    }
+    return found;
+  }
+
   /** Returns the heads of one state that stay heads. A deletion always does. */
-  private List<Head> notBelow(SummarizedState state, SummarizedState other) {
+  private List<Head> notBelow(SummarizedState state, SummarizedState other, Set<Cid> ancestors) {
     List<Head> heads = new ArrayList<>();
     for (Head head : state.heads()) {
       Block commit = source.requireBlock(head.cid());
@@ -288,7 +312,10 @@ final class SummaryMerge {
           increments.put(link.cid(), delta);
         }
       }
-      if (isDelete(commit) || !other.isAbove(head, signer(head.cid()), increments, state)) {
+      boolean isBelow =
+          ancestors.contains(head.cid())
+              || other.isAbove(head, signer(head.cid()), increments, state);
+      if (isDelete(commit) || !isBelow) {
         heads.add(head);
       }
     }

@@ -94,7 +94,7 @@ public final class SummaryReader {
     }
     begin(record, cut);
     while (heads.lastKey() > lastSeq || newest().height() > request.height()) {
-      if (!undoNewest()) {
+      if (mayHideFieldHeads(cut) || !undoNewest()) {
         break;
       }
     }
@@ -126,6 +126,17 @@ public final class SummaryReader {
 
   private LogEntry newest() {
     return heads.lastEntry().getValue();
+  }
+
+  /**
+   * Returns whether the newest commit may have come in a summary, alongside another branch. That
+   * merge has kept only the highest heads of the fields, so the state before it is unknown.
+   */
+  private boolean mayHideFieldHeads(@Nullable HistoryCut cut) {
+    return heads.size() > 1
+        && cut != null
+        && cut.isSummarized()
+        && cut.covers(block(cid(newest())).delta());
   }
 
   private void addTo(Map<Long, LogEntry> entries, Cid commit) {

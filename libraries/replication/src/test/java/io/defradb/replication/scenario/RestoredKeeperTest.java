@@ -235,6 +235,80 @@ class RestoredKeeperTest extends RetentionNodes {
     assertAgreed(46, hub, edge, ahead, behind, added);
   }
 
+  private void writeNotes(SimulatedNode node, int count) {
+    for (int i = 0; i < count; i++) {
+      write(node, "{\"note\":\"" + node.name() + i + "\"}");
+    }
+  }
+
+  @Test
+  void givenASummaryWithAnEarlierHeadOfAWriter_thenItsLaterCommitStaysAHead() {
+    SimulatedNode other = node("other", true, SimulatedNode.Proof.SIGNED);
+    create(other, "meter");
+    writeNotes(other, 20);
+    writeNotes(edge, 8);
+    push(other, hub);
+    push(hub, other);
+    cut(other);
+    hub.kill();
+    write(edge, "{\"note\":\"late\"}");
+    Set<Cid> late = edge.replica().tips().keySet();
+
+    await(edge.host().connect(other.addresses()));
+    sync(READING, docId);
+
+    assertThat(readings(edge)).isEqualTo(readings(other));
+    assertThat(edge.replica().tips().keySet()).containsAll(late);
+  }
+
+  @Test
+  void givenASummaryWhoseHeadIsACutParent_thenItBecomesNoHeadAgain() {
+    SimulatedDisk.Copy copy = backUp();
+    SimulatedNode other = node("other", true, SimulatedNode.Proof.SIGNED);
+    create(other, "meter");
+    writeNotes(other, 8);
+    push(other, edge);
+    run(5);
+    other.kill();
+    writeNotes(edge, 3);
+    cut(edge);
+    restoreHub(copy, edge);
+    run(60);
+    Set<Cid> heads = edge.replica().tips().keySet();
+
+    other.start();
+    await(edge.host().connect(other.addresses()));
+    sync(READING, docId);
+
+    assertThat(edge.replica().tips().keySet()).isEqualTo(heads);
+  }
+
+  @Test
+  void givenAMergedSummaryOfAConcurrentBranch_whenItIsPassedOn_thenEachIncrementCountsOnce() {
+    SimulatedDisk.Copy copy = backUp();
+    increment(edge, docId, 1);
+    writeNotes(edge, 12);
+    cut(edge);
+    edge.retention().set(READING, null);
+    restoreHub(copy, edge);
+    run(60);
+    SimulatedNode other = node("other", true);
+    create(other, "meter");
+    increment(other, docId, 1);
+    push(other, edge);
+    run(30);
+    edge.kill();
+    increment(other, docId, 3);
+    edge.start();
+    run(100);
+
+    SimulatedNode added = node("added", true);
+    await(added.host().connect(edge.addresses()));
+    await(added.replication().sync(READING, List.of(docId.text()), null));
+
+    assertAgreed(5, hub, edge, added);
+  }
+
   @Test
   void givenAnEncryptedCounter_thenItsSumIsExactAndNotReadableOnTheWire() {
     DocId secret =
