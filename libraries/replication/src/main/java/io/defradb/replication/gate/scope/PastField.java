@@ -7,6 +7,7 @@ import io.defradb.crdt.LwwRegister;
 import io.defradb.dag.Block;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.LogEntry;
 import io.defradb.document.FieldKind;
 import io.defradb.document.ReceivedValueValidator;
 import io.defradb.document.Value;
@@ -45,16 +46,20 @@ final class PastField {
     heads.forEach(this::add);
   }
 
-  /** Adds a block. The Go node also lists blocks of other fields as parents. */
+  /**
+   * Adds a block. A cut block can be stored again as a pending one, which has no log entry. The Go
+   * node also lists blocks of other fields as parents.
+   */
   private void add(Cid cid) {
     if (seen.add(cid)) {
       Block block = transaction.commits().block(cid).orElse(null);
-      if (block == null) {
+      LogEntry entry = transaction.commits().entry(cid).orElse(null);
+      if (block == null || entry == null) {
         isCut = true;
       } else if ((block.delta() instanceof Delta.Lww lww && lww.fieldName().equals(field.name()))
           || (block.delta() instanceof Delta.Counter counter
               && counter.fieldName().equals(field.name()))) {
-        frontier.add(new Change(transaction.commits().entry(cid).orElseThrow().seq(), cid, block));
+        frontier.add(new Change(entry.seq(), cid, block));
       }
     }
   }
