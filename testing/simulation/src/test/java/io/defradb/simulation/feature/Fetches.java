@@ -1,7 +1,6 @@
 package io.defradb.simulation.feature;
 
 import io.defradb.document.DocId;
-import io.defradb.multiformats.Cid;
 import io.defradb.replication.Replication;
 import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Dice;
@@ -10,9 +9,9 @@ import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Type;
 import io.defradb.simulation.world.Violation;
 import io.defradb.simulation.world.World;
+import io.defradb.simulation.world.Write;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +35,7 @@ public record Fetches(World world, Dice dice) implements Feature {
 
   private CompletionStage<?> request(Member device, Type type, DocId docId) {
     Replication replication = device.node.replication();
-    if (dice.oneIn(2) || isUnlisted(device, type, docId)) {
+    if (dice.oneIn(2) || isUnlisted(device, type, docId) || isHidden(device, type, docId)) {
       world.trace.note("%s requests %s %s", device, type, Ledger.brief(docId));
       return replication.sync(type.name, List.of(docId.text()), TIMEOUT);
     }
@@ -94,14 +93,18 @@ public record Fetches(World world, Dice dice) implements Feature {
   }
 
   /**
-   * Returns whether a device has evicted writes of other members that no flow gives it any more.
+   * Returns whether a document may need writes of other members that no flow gives to the device.
+   * It had them under an earlier flow, or a hub's summary mixes them with its own.
    */
   private boolean isHidden(Member device, Type type, DocId docId) {
-    Set<Cid> evicted = device.evictedCommits(type, docId);
-    return !type.flow.isDown()
-        && type.hasFlowChanged()
-        && world.ledger.writes(docId).stream()
-            .anyMatch(write -> write.author() != device && evicted.contains(write.cid()));
+    List<Write> others =
+        world.ledger.writes(docId).stream().filter(write -> write.author() != device).toList();
+    boolean hadOthers = others.stream().anyMatch(write -> device.journal().has(write.cid()));
+    boolean isMixed =
+        world
+            .runningHubs()
+            .anyMatch(hub -> others.stream().anyMatch(hub::holds) && hub.isSummarized(type, docId));
+    return !type.flow.isDown() && ((type.hasFlowChanged() && hadOthers) || isMixed);
   }
 
   private static boolean namesTheFlow(@Nullable Throwable failure) {

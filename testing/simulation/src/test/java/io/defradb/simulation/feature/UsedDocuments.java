@@ -4,7 +4,9 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.simulation.judge.Statuses;
 import io.defradb.simulation.world.Applications;
+import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Dice;
 import io.defradb.simulation.world.Flow;
 import io.defradb.simulation.world.Ledger;
@@ -58,6 +60,16 @@ public record UsedDocuments(World world, Dice dice) implements Feature {
     }
   }
 
+  /**
+   * Returns whether a device has a deletion that the hub had lost. The hub must take it back, or
+   * the device must report it.
+   */
+  private boolean isDeleted(Member device, Member hub, Copy copy) {
+    return device.copy(copy.docId()).filter(Copy::isDeleted).isPresent()
+        && (hub.copy(copy.docId()).filter(Copy::isDeleted).isPresent()
+            || new Statuses(world).names(device, copy.type(), copy.docId()));
+  }
+
   @Override
   public void finish() {
     Member hub = world.hubs().findFirst().orElseThrow();
@@ -66,7 +78,9 @@ public record UsedDocuments(World world, Dice dice) implements Feature {
               hub.copies().values().stream()
                   .filter(copy -> copy.type().isOnDemand && !copy.isDeleted())
                   .filter(copy -> copy.type().flow.selects(device.site(), copy.site())))
-          .filter(copy -> !world.runUntil(() -> read(device, copy.docId())))
+          .filter(
+              copy ->
+                  !world.runUntil(() -> read(device, copy.docId()) || isDeleted(device, hub, copy)))
           .ifPresent(
               copy -> {
                 throw new Violation("a used document does not arrive", device + " lacks " + copy);
