@@ -83,6 +83,37 @@ class RestoredDeviceTest {
   }
 
   @Test
+  void givenAReturnedDocumentThatHasLeftTheFilter_thenTheDeviceLearnsOfTheMove() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            """
+            name: plants
+            hubs: [{name: hub-a}]
+            schema: "type Pump { name: String state: String }"
+            flows: [{collection: Pump, direction: both, filter: 'state = running'}]
+            """);
+    SimulatedMember device = fleet.join("pump", "", Map.of());
+    fleet.run(Duration.ofSeconds(10));
+    SimulatedDisk.Copy copy = device.disk().copy();
+    byte[] image = new byte[1_000_000];
+    new Random(1).nextBytes(image);
+    DocId docId = create(device, HexFormat.of().formatHex(image), "running");
+    fleet.await("the hub has it", () -> states(fleet.hub).contains("running"));
+    device.kill();
+    fleet.hub.replica().update("Pump", docId, "{\"state\":\"retired\"}");
+    device.disk().restore(copy);
+    fleet.network.limitRate(20_000);
+
+    device.start();
+    fleet.await("it has returned", () -> !states(device).isEmpty());
+    fleet.hub.replica().update("Pump", docId, "{\"name\":\"old\"}");
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(states(device)).containsExactly("retired");
+  }
+
+  @Test
   void givenARecoveryThatTakesLongerThanAnEviction_thenTheLaterWriteWins() {
     var fleet =
         new SimulatedFleet(

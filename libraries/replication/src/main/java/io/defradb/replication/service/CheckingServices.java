@@ -27,6 +27,7 @@ final class CheckingServices {
             receiving::fetch,
             pushing.replicators,
             followed,
+            pushing.recovery::isRecovering,
             receiving.used::subscribed,
             pushing.audit::repeatAll,
             context.clock());

@@ -100,7 +100,7 @@ public final class CheckReader {
     ShownDocuments shown = shown(view, collectionId, inquiry.filter());
     Bytes position = inquiry.position();
     Transit transit =
-        position == null ? pushes.apply(view, collection) : pulls(transaction, position);
+        position == null ? pushes.apply(view, collection) : pulls(view, collectionId, position);
     RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
     Instant now = clock.instant();
     return new Inquiry.Response(
@@ -112,9 +112,13 @@ public final class CheckReader {
         inquiry.documents().stream().map(named -> shown.describe(named, transit, now)).toList());
   }
 
-  private static Transit pulls(Transaction transaction, Bytes position) {
-    long pulled = PulledEntries.end(position, transaction.log());
-    return (docId, seq) -> seq > pulled ? Transit.Stage.UNDERWAY : Transit.Stage.DONE;
+  /** No page lists the changes that follow the departure of a document from the peer's scope. */
+  private static Transit pulls(PeerView view, String collectionId, Bytes position) {
+    long pulled = PulledEntries.end(position, view.transaction().log());
+    return (docId, seq) ->
+        seq > pulled && view.scope(collectionId).lastSharedSeq(docId) > pulled
+            ? Transit.Stage.UNDERWAY
+            : Transit.Stage.DONE;
   }
 
   private ShownDocuments shown(PeerView view, String collectionId, String filter) {

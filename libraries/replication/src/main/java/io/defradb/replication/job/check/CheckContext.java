@@ -3,6 +3,7 @@ package io.defradb.replication.job.check;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Host;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.Gate;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.digest.HeadSets;
@@ -14,11 +15,13 @@ import io.defradb.replication.protocol.headexchange.UnappliedDocuments;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The parts of a node that its checks use.
  *
  * @param fetcher fetches documents, unless this node has evicted them
+ * @param isRecovering tests whether a replicator's target may still return lost commits
  * @param usedDocuments returns the documents that are subscribed because this node has used them
  * @param auditKeepers puts the evicted documents that no keeper has into the account
  */
@@ -30,6 +33,7 @@ public record CheckContext(
     DocumentFetcher fetcher,
     Replicators replicators,
     FollowedPeers followed,
+    Predicate<PeerId> isRecovering,
     Function<Transaction, List<DocId>> usedDocuments,
     Runnable auditKeepers,
     InstantSource clock) {

@@ -132,7 +132,10 @@ public final class SelfChecks implements ConnectionListener {
       return Outcome.DONE.now();
     }
     List<CollectionCheck> checks = new ArrayList<>();
-    boolean hasBacklog = context.followed().isBehind(peer);
+    // A lost commit can return a document that has left the flow since. Only a check notices that.
+    boolean hasBacklog =
+        context.followed().isBehind(peer)
+            || (context.replicators().peers().contains(peer) && context.isRecovering().test(peer));
     try (Transaction transaction = context.gate().database().begin(true)) {
       var progress = new PushProgress(transaction, peer);
       var options = new CheckOptions(CheckOptions.Mode.HEAL, 0);
