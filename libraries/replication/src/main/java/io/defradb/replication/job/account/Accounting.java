@@ -171,7 +171,7 @@ public final class Accounting implements DeliveryProgress {
     Transaction transaction = outbound.transaction;
     List<DerivedEntry> derived = new ArrayList<>(withheld.update(transaction, outbound.rules()));
     if (isWithheld) {
-      derived.addAll(outbound.pendingAsWithheld(Reason.REVOKED));
+      outbound.counting().ifPresent(it -> derived.addAll(it.asWithheld(Reason.REVOKED)));
     }
     derived.addAll(ReceivedWrites.unapplied(transaction));
     derived.addAll(

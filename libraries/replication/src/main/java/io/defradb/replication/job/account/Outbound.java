@@ -3,7 +3,6 @@ package io.defradb.replication.job.account;
 import io.defradb.db.DeliveryProgress.Undelivered;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.DeliveryMarks;
-import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
@@ -69,34 +68,23 @@ final class Outbound {
   }
 
   /** Returns the backlog that counts: the smallest of a device, and otherwise the largest. */
-  Backlog.Size pending() {
-    List<Backlog.Size> sizes = backlogs.stream().map(Backlog::size).toList();
-    if (needsOnePeer()) {
-      return sizes.stream()
-          .min(Comparator.comparingLong(Backlog.Size::documents))
-          .orElse(Backlog.Size.EMPTY);
-    }
-    Backlog.Size largest =
-        sizes.stream()
-            .max(Comparator.comparingLong(Backlog.Size::documents))
-            .orElse(Backlog.Size.EMPTY);
-    return new Backlog.Size(
-        largest.documents(),
-        sizes.stream()
-            .flatMap(size -> Stream.ofNullable(size.oldest()))
-            .min(Instant::compareTo)
-            .orElse(null),
-        largest.byCollection());
+  Optional<Backlog> counting() {
+    Comparator<Backlog> bySize = Comparator.comparingLong(backlog -> backlog.size().documents());
+    return backlogs.stream().min(needsOnePeer() ? bySize : bySize.reversed());
   }
 
-  /** Returns the documents of the backlog that counts as entries with a reason. */
-  List<DerivedEntry> pendingAsWithheld(Reason reason) {
-    Comparator<List<DerivedEntry>> bySize =
-        Comparator.comparingLong(entries -> entries.stream().mapToLong(DerivedEntry::count).sum());
-    return backlogs.stream()
-        .map(backlog -> backlog.asWithheld(reason))
-        .min(needsOnePeer() ? bySize : bySize.reversed())
-        .orElse(List.of());
+  /** Returns the size of the backlog that counts, with the oldest change that any peer needs. */
+  Backlog.Size pending() {
+    Backlog.Size size = counting().map(Backlog::size).orElse(Backlog.Size.EMPTY);
+    return needsOnePeer()
+        ? size
+        : new Backlog.Size(
+            size.documents(),
+            backlogs.stream()
+                .flatMap(backlog -> Stream.ofNullable(backlog.size().oldest()))
+                .min(Instant::compareTo)
+                .orElse(null),
+            size.byCollection());
   }
 
   /** Returns whether no change up to a log position is pending. */

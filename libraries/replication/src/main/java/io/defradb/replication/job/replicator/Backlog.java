@@ -25,12 +25,12 @@ import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +50,8 @@ public final class Backlog {
   private final DocumentSelection.Receiver receiver;
   private final DocumentMatcher matcher;
   private final UnconfirmedDocuments unconfirmed;
+  private @Nullable Map<DocId, String> counted;
+  private @Nullable Size size;
 
   /**
    * The pending documents. Above {@value #COUNTED_MAX} their number is estimated, so that the cost
@@ -198,24 +200,24 @@ public final class Backlog {
 
   /** Returns whether no change up to a log position is pending. */
   public boolean isDone(long lastSeq) {
-    return pending(lastSeq, 1, (id, docId) -> {}).isEmpty();
+    return pending(lastSeq, 1).isEmpty();
   }
 
   /** Returns the unaccepted documents, and at most {@code max} pending ones. */
   public Set<DocId> find(int max) {
-    Set<DocId> found = pending(Long.MAX_VALUE, max, (id, docId) -> {});
+    Set<DocId> found = new HashSet<>(pending(Long.MAX_VALUE, max).keySet());
     found.addAll(unconfirmed.unacceptedDocuments());
     return found;
   }
 
-  /** Finds pending documents, and passes each to {@code onFound} with its collection's ID. */
-  private Set<DocId> pending(long lastSeq, int max, BiConsumer<String, DocId> onFound) {
-    Set<DocId> found = new HashSet<>();
+  /** Returns pending documents in the order in which they are found, with their collections' IDs. */
+  private Map<DocId, String> pending(long lastSeq, int max) {
+    Map<DocId, String> found = new LinkedHashMap<>();
     Set<DocId> unaccepted = unconfirmed.unacceptedDocuments();
     BiPredicate<String, DocId> add =
         (id, docId) -> {
-          if (found.size() < max && !unaccepted.contains(docId) && found.add(docId)) {
-            onFound.accept(id, docId);
+          if (found.size() < max && !unaccepted.contains(docId)) {
+            found.putIfAbsent(docId, id);
           }
           return found.size() < max;
         };
@@ -272,25 +274,34 @@ public final class Backlog {
     }
   }
 
+  private Map<DocId, String> counted() {
+    if (counted == null) {
+      counted = pending(Long.MAX_VALUE, COUNTED_MAX);
+    }
+    return counted;
+  }
+
   /** Counts the pending documents. */
   public Size size() {
-    Map<String, List<DocId>> byId = new TreeMap<>();
-    Set<DocId> found = count(byId);
-    List<PendingDocuments> parts = new ArrayList<>();
-    byId.forEach(
-        (id, docIds) ->
-            transaction
-                .catalog()
-                .activeById(id)
-                .map(
-                    it ->
-                        new PendingDocuments(
-                            it.name(), docIds.size(), docIds.get(docIds.size() - 1)))
-                .ifPresent(parts::add));
-    if (found.size() < COUNTED_MAX) {
-      return found.isEmpty() ? Size.EMPTY : new Size(found.size(), oldest(found), parts);
+    if (size == null) {
+      Set<DocId> found = counted().keySet();
+      long documents = found.size() < COUNTED_MAX ? found.size() : estimate();
+      size = found.isEmpty() ? Size.EMPTY : new Size(documents, oldest(found), byCollection());
     }
-    return new Size(estimate(), oldest(found), parts);
+    return size;
+  }
+
+  private List<PendingDocuments> byCollection() {
+    Map<String, PendingDocuments> parts = new TreeMap<>();
+    for (Map.Entry<DocId, String> found : counted().entrySet()) {
+      String id = found.getValue();
+      long count = parts.containsKey(id) ? parts.get(id).count() + 1 : 1;
+      transaction
+          .catalog()
+          .activeById(id)
+          .ifPresent(it -> parts.put(id, new PendingDocuments(it.name(), count, found.getKey())));
+    }
+    return List.copyOf(parts.values());
   }
 
   private long estimate() {
@@ -304,36 +315,29 @@ public final class Backlog {
     return Math.max(COUNTED_MAX, count);
   }
 
-  /** Returns the pending documents as entries. An estimated rest has no collection. */
+  /** Returns the {@link #size} as entries. An estimated rest has no collection. */
   public List<DerivedEntry> asWithheld(Reason reason) {
     List<DerivedEntry> entries = new ArrayList<>();
-    Map<String, List<DocId>> byId = new TreeMap<>();
-    Set<DocId> found = count(byId);
-    for (CollectionVersion collection : transaction.catalog().active()) {
-      List<DocId> docIds = byId.get(collection.collectionId());
-      if (docIds != null) {
-        long lastSeq =
-            docIds.stream()
-                .flatMap(docId -> transaction.commits().tip(collection, docId).stream())
-                .mapToLong(CommitReader.Tip::seq)
-                .max()
-                .orElse(0);
-        entries.add(new DerivedEntry(reason, collection.name(), docIds.size(), docIds, lastSeq));
-      }
+    for (PendingDocuments part : size().byCollection()) {
+      CollectionVersion collection = transaction.catalog().requireByName(part.collection());
+      List<DocId> docIds =
+          counted().entrySet().stream()
+              .filter(found -> found.getValue().equals(collection.collectionId()))
+              .map(Map.Entry::getKey)
+              .toList();
+      long lastSeq =
+          docIds.stream()
+              .flatMap(docId -> transaction.commits().tip(collection, docId).stream())
+              .mapToLong(CommitReader.Tip::seq)
+              .max()
+              .orElse(0);
+      entries.add(new DerivedEntry(reason, part.collection(), part.count(), docIds, lastSeq));
     }
-    long rest = found.size() < COUNTED_MAX ? 0 : estimate() - COUNTED_MAX;
+    long rest = size().documents() - counted().size();
     if (rest > 0) {
       entries.add(new DerivedEntry(reason, "", rest, List.of(), 0));
     }
     return entries;
-  }
-
-  /** Finds the documents that are counted, and adds them to lists by their collections' IDs. */
-  private Set<DocId> count(Map<String, List<DocId>> byId) {
-    return pending(
-        Long.MAX_VALUE,
-        COUNTED_MAX,
-        (id, docId) -> byId.computeIfAbsent(id, any -> new ArrayList<>()).add(docId));
   }
 
   private @Nullable Instant oldest(Set<DocId> found) {
