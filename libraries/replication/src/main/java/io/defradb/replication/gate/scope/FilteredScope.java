@@ -69,8 +69,8 @@ record FilteredScope(
       }
       Cid cid = open.remove();
       LogEntry entry = transaction.commits().entry(cid).orElse(null);
-      if (entry == null) { // it was cut
-        return List.of();
+      if (entry == null) { // it was cut, and another branch may have undelivered commits
+        continue;
       }
       if (entry.seq() <= seq) {
         found.add(cid);

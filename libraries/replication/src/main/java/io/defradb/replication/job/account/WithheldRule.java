@@ -16,6 +16,7 @@ import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.replication.job.replicator.Backlog;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -99,6 +100,20 @@ final class WithheldRule {
     return OwnCommits.isOwn(entry)
         ? reason(docId, entry.seq())
             .filter(any -> new OwnCommits(transaction.commits()).isFirstEntry(entry))
+        : Optional.empty();
+  }
+
+  /**
+   * Returns an own head that must be judged again after a received commit. If that commit branches
+   * from a cut history, the history may no longer show that the head was made within the filter.
+   */
+  Optional<LogEntry> affectedHead(LogEntry entry, DocId docId) {
+    CommitReader commits = transaction.commits();
+    return entry.origin() instanceof Origin.Remote && commits.isCut(docId)
+        ? commits.compositeHeads(docId).orElse(List.of()).stream()
+            .flatMap(head -> commits.entry(head).stream())
+            .filter(head -> OwnCommits.isOwn(head) && head.seq() < entry.seq())
+            .findFirst()
         : Optional.empty();
   }
 

@@ -56,7 +56,9 @@ final class WithheldTally {
   }
 
   /** Examines the next entry of the collection. Returns false if it cannot be judged yet. */
-  boolean examine(LogEntry entry, DocId docId, WithheldRule rule) {
+  boolean examine(LogEntry next, DocId docId, WithheldRule rule) {
+    // A tally with unnamed documents becomes stale instead, so that it counts no document twice.
+    LogEntry entry = hasUnnamed() ? next : rule.affectedHead(next, docId).orElse(next);
     Reason reason = rule.reason(entry, docId).orElse(null);
     if (reason == null) {
       isStale |= entry.op() != LogEntry.Op.CREATE && hasUnnamed();

@@ -1,0 +1,87 @@
+package io.defradb.fleet.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.document.DocId;
+import io.defradb.db.DocumentWriter.EncryptionChoice; import io.defradb.fleet.testing.SimulatedFleet; import io.defradb.fleet.testing.SimulatedMember; import io.defradb.multiformats.Cid;  import io.defradb.db.txn.StoreDatabase; import io.defradb.schema.CollectionVersion; import java.time.Duration; import java.util.List;
+import java.util.Map; import java.util.Random; import java.util.HexFormat;
+import org.junit.jupiter.api.Test;
+
+/** A cut history does not hide the unsent writes of a document that has left its filter. */
+class MovedDocumentTest {
+  private static final String YAML =
+      """
+      name: plants
+      hubs: [{name: hub-a}]
+      schema: |
+        type Task { site: String text: String }
+      flows:
+        - {collection: Task, direction: both, rate: 1KB/s, filter: "site = ${label.site}"}
+      retention: [{collection: Task, keepHistory: 1}]
+      """;
+
+  private final SimulatedFleet fleet = new SimulatedFleet(1, YAML, true);
+  private final SimulatedMember hub = fleet.hub;
+  private final SimulatedMember north = fleet.join("north", "", Map.of("site", "north"));
+  private final DocId task =
+      hub.replica().create("Task", "{\"site\":\"north\"}", EncryptionChoice.NONE);
+
+  private void update(SimulatedMember node, String... changes) {
+    for (String json : changes) {
+      node.replica().update("Task", task, json.replace('\'', '"'));
+    }
+  }
+
+  private void settle() {
+    fleet.run(Duration.ofSeconds(40));
+  }
+
+  private void separate(SimulatedMember device) {
+    fleet.network.part("hub-a", device.name());
+    fleet.network.cut("hub-a", device.name());
+  }
+
+  @Test
+  void givenAnUnsentMove_whenAnotherBranchLacksACommit_thenTheMoveArrives() {
+    settle();
+    separate(north);
+    update(north, "{'site':'south'}");
+    update(hub, "{'text':'a'}", "{'text':'b'}", "{'text':'c'}");
+    Cid head = hub.replica().database().read(it -> it.commits().compositeHeads(task)).orElseThrow().get(0);
+    north.replica().merge("Task", head, hub.replica().below(head));
+    long seq = north.feed().info().newestSeq() - 1;
+    var database = (StoreDatabase) north.replica().database();
+    CollectionVersion tasks = database.read(it -> it.catalog().requireByName("Task"));
+    database.remove(it -> it.cut(tasks, task).orElseThrow().remove(List.of(seq), null, false));
+
+    fleet.network.join("hub-a", "north");
+    settle();
+
+    assertThat(hub.replica().state().get("Task").toString()).contains("south");
+  }
+
+  @Test
+  void givenAnUnsentEdit_whenAMoveArrivesThatBranchesFromTheCutHistory_thenItIsWithheld() {
+    SimulatedMember neighbour = fleet.join("neighbour", "", Map.of("site", "north"));
+    update(hub, "{'text':'a'}", "{'site':'north','text':'b'}");
+    settle();
+    separate(neighbour);
+    update(neighbour, "{'site':'south'}");
+    update(north, "{'site':'north','text':'c'}", "{'text':'d'}");
+    fleet.run(Duration.ofMinutes(3));
+    assertThat(north.retention().summaries().get(0).cutCommits()).isPositive();
+    // The rate delays the push that follows this large commit.
+    var large = new byte[60_000];
+    new Random(1).nextBytes(large);
+    update(north, "{'text':'" + HexFormat.of().formatHex(large) + "'}");
+    fleet.await("it has arrived", () -> north.replication().account().pending() == 0);
+    update(north, "{'text':'unsent'}");
+    assertThat(north.replication().account().pending()).isOne();
+
+    fleet.network.join("hub-a", "neighbour");
+    fleet.run(Duration.ofMinutes(4));
+
+    assertThat(hub.replica().state().get("Task").toString()).doesNotContain("unsent");
+    assertThat(north.replication().account().entries()).singleElement().satisfies(it -> assertThat(it.samples()).containsExactly(task.text()));
+  }
+}
