@@ -348,10 +348,17 @@ public final class Backlog {
         .flatMap(docId -> commits.compositeHeads(docId).stream().flatMap(List::stream))
         .flatMap(head -> commits.entry(head).stream())
         .forEach(entry -> times.add(entry.time()));
-    try (LogReader.Entries entries = transaction.log().after(state.cursor())) {
+    long from =
+        unconfirmed
+            .failed()
+            .limit(DATED_MAX)
+            .mapToLong(it -> unconfirmed.pendingAfter(it.docId()))
+            .reduce(state.cursor(), Math::min);
+    try (LogReader.Entries entries = transaction.log().after(from)) {
       entries.stream()
-          .takeWhile(entry -> entry.seq() <= state.cursor() + COUNTED_MAX)
+          .takeWhile(entry -> entry.seq() <= from + COUNTED_MAX)
           .filter(entry -> found.contains(entry.docId()))
+          .filter(it -> it.seq() > unconfirmed.pendingAfter(Objects.requireNonNull(it.docId())))
           .findFirst()
           .ifPresent(entry -> times.add(entry.time()));
     }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lists that a replicator stores for its peer in the node's local state. A name is a DocID, or
@@ -20,7 +21,10 @@ import java.util.function.Function;
  * </pre>
  */
 enum PeerEntries {
-  /** The peer has not acknowledged the newest heads. */
+  /**
+   * The peer has not acknowledged the newest heads. The value is the replicator's position before
+   * the unacknowledged commits, and is empty in older records.
+   */
   PENDING('o'),
   /** The peer rejects the newest heads. */
   REJECTED('x'),
@@ -50,7 +54,11 @@ enum PeerEntries {
   }
 
   boolean contains(LocalState local, PeerId peer, String name) {
-    return local.get(Space.REPLICATOR, key(peer, name)) != null;
+    return get(local, peer, name) != null;
+  }
+
+  byte @Nullable [] get(LocalState local, PeerId peer, String name) {
+    return local.get(Space.REPLICATOR, key(peer, name));
   }
 
   int count(LocalState local, PeerId peer) {

@@ -136,6 +136,13 @@ final class ReplicatorProgress implements RetryQueue {
     pushed(PushBatch.ofPending(items), Set.of(), acknowledged, isAll);
   }
 
+  @Override
+  public void advanced(Set<String> names) {
+    if (!names.isEmpty()) {
+      store.change(peer, state -> state, names, names); // their ages begin again
+    }
+  }
+
   /**
    * Records a pushed batch.
    *

@@ -9,6 +9,8 @@ import io.defradb.db.Database;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.job.replicator.SentDocuments.SentDocument;
@@ -99,8 +101,8 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
   }
 
   /**
-   * Changes the state, and adds {@code pending} to and removes {@code acknowledged} from the
-   * pending names.
+   * Changes the state, removes {@code acknowledged} from the pending names, and then adds {@code
+   * pending} to them.
    */
   @Nullable ReplicatorState change(
       PeerId peer,
@@ -128,14 +130,30 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
               Arrays.stream(PeerEntries.values()).forEach(entries -> entries.clear(local, peer));
             } else {
               local.put(Space.REPLICATOR, stateKey(peer), after.encode());
-              PENDING.add(local, peer, pending);
               PENDING.remove(local, peer, acknowledged);
+              addPending(local, peer, pending, (before == null ? after : before).cursor());
               SentDocuments.put(local, peer, sent);
             }
             transaction.commit();
             return after;
           }
         });
+  }
+
+  /** Adds pending names. A name that is pending already keeps its position, and so its age. */
+  private static void addPending(
+      LocalState local, PeerId peer, Collection<String> names, long position) {
+    Bytes value = Bytes.wrap(new ByteSink().varint(position).toBytes());
+    names.stream()
+        .filter(name -> !PENDING.contains(local, peer, name))
+        .forEach(name -> PENDING.put(local, peer, name, value));
+  }
+
+  /** Returns the position after which the commits of a pending name are unacknowledged. */
+  static Optional<Long> pendingAfter(LocalState local, PeerId peer, String name) {
+    return Optional.ofNullable(PENDING.get(local, peer, name))
+        .filter(value -> value.length > 0)
+        .map(value -> new ByteSource(value).varint());
   }
 
   /** Returns the documents and chains whose current heads the peer rejects. */

@@ -33,6 +33,9 @@ interface RetryQueue {
    */
   void acknowledged(List<PushItem> items, Set<String> acknowledged, boolean isAll);
 
+  /** Records pushed names that stay pending, because they have changed during the push. */
+  default void advanced(Set<String> names) {}
+
   /** Records the problems and rejections of pushed items, before they are acknowledged. */
   default void reported(List<PushItem> items, BatchDelivery.Result result) {}
 

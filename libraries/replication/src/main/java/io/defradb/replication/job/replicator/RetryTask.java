@@ -190,9 +190,12 @@ final class RetryTask {
     acknowledged.removeAll(result.failed());
     boolean isPassOver;
     synchronized (pendingLock) {
+      Set<String> changed = new HashSet<>(acknowledged);
       synchronized (this) {
-        acknowledged.removeAll(failedMeanwhile);
+        changed.retainAll(failedMeanwhile);
       }
+      acknowledged.removeAll(changed);
+      retryQueue.advanced(changed);
       if (!round.isUrgent()) {
         last = lastTried(round, result);
       }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -53,6 +54,13 @@ final class UnconfirmedDocuments {
     return peer != null
         && (PeerEntries.PENDING.contains(transaction.local(), peer, docId.text())
             || PeerEntries.REJECTED.contains(transaction.local(), peer, docId.text()));
+  }
+
+  /** Returns the log position after which the commits of a pending document are unacknowledged. */
+  long pendingAfter(DocId docId) {
+    return Optional.ofNullable(peer)
+        .flatMap(it -> ReplicatorStore.pendingAfter(transaction.local(), it, docId.text()))
+        .orElse(state.cursor());
   }
 
   Stream<Document> failed() {

@@ -104,6 +104,25 @@ class ReplicatorTaskTest {
   }
 
   @Test
+  void givenADocumentWhosePushesFail_whenItKeepsChanging_thenItsFirstUnsentChangeDatesTheBacklog() {
+    replicators.set(MemoryHosts.addresses(b.host()), List.of(), List.of(), null, Map.of());
+    DocId user = user("delivered");
+
+    for (int i = 0; i < 3; i++) {
+      hosts.network().schedule().runUntil(() -> false, Duration.ofSeconds(30));
+      refused.add(user);
+      a.replica().update("User", user, "{\"name\":\"" + i + "\"}");
+    }
+
+    List<LogEntry> log = a.replica().log(0);
+    Backlog.Size size =
+        a.replica().database().read(it -> Backlog.stored(it, b.host().id(), FilterCompiler.UNSUPPORTED).size());
+    assertThat(size.oldest())
+        .isEqualTo(log.get(log.size() - 3).time())
+        .isBefore(log.get(log.size() - 2).time());
+  }
+
+  @Test
   void givenManyOlderDocumentsOfACollectionThatIsAdded_whenAnotherIsWritten_thenItDoesNotWait() {
     replicators.set(MemoryHosts.addresses(b.host()), List.of("User"), List.of(), null, Map.of());
     a.replica().addSchema("type Event { t: String }");
