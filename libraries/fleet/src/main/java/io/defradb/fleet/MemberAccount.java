@@ -17,6 +17,8 @@ import java.util.Set;
  * @param omittedEntries the number of further entries, which did not fit into the report
  * @param omittedWarnings the number of further warnings
  * @param behind for how long a device has lacked changes that flow down to it
+ * @param source the name of the hub from which a device receives changes; empty if it has no link
+ *     or no choice of hubs
  * @param hubsBehind the peer IDs of the other hubs for which a change of this hub is overdue
  * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
  * @param pending its backlog by collection, as far as it was examined and has fitted into the
@@ -28,6 +30,7 @@ public record MemberAccount(
     long omittedEntries,
     long omittedWarnings,
     Duration behind,
+    String source,
     List<String> hubsBehind,
     long acknowledgedWithheld,
     List<PendingDocuments> pending) {
@@ -74,6 +77,7 @@ public record MemberAccount(
         omittedEntries,
         omittedWarnings,
         behind,
+        source,
         hubsBehind,
         acknowledgedWithheld,
         pending);

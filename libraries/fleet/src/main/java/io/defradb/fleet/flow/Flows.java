@@ -41,6 +41,9 @@ public final class Flows implements AutoCloseable {
   /** Changes of the log within this time are handled together. */
   private static final Duration CHANGE_DELAY = Duration.ofMillis(250);
 
+  /** A connection times out after about this time without data, in which changes can wait. */
+  private static final Duration SILENCE = Duration.ofMinutes(1);
+
   private final LinkServices services;
   private final FlowContext context;
   private final EventBus.Subscription subscription;
@@ -180,7 +183,8 @@ public final class Flows implements AutoCloseable {
       context.tasks().execute(() -> context.pushes().suspendExcept(links.connected()));
     }
     if (links.isCaughtUp) {
-      caughtUpNanos = services.host().loop().nanoTime();
+      boolean wasSilent = selectors.values().stream().anyMatch(HubSelector::hasTimedOut);
+      caughtUpNanos = services.host().loop().nanoTime() - (wasSilent ? SILENCE.toNanos() : 0);
     }
     links =
         new Links(

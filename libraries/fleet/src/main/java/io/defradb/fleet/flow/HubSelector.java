@@ -47,6 +47,8 @@ final class HubSelector {
   private @Nullable HubSession session;
   private EventLoop.Timer timer = () -> {};
 
+  private boolean hasTimedOut;
+
   /** The index of the hub that the current round dials next. */
   private int next;
 
@@ -65,6 +67,11 @@ final class HubSelector {
 
   Optional<HubSession> session() {
     return Optional.ofNullable(session);
+  }
+
+  /** Returns whether the last session has ended because its connection was silent. */
+  boolean hasTimedOut() {
+    return session == null && hasTimedOut;
   }
 
   List<SyncProblem> problems() {
@@ -157,9 +164,13 @@ final class HubSelector {
 
   private void addFailure(PeerId hub, Throwable cause) {
     failures.put(hub, new PeerProblems(hub.toString()).of(PushFailures.ofConnection(cause)));
-    if (cause instanceof DefraException known && known.code() == ErrorCode.PEER_TIMEOUT) {
+    if (isTimeout(cause)) {
       context.services().host().disconnect(hub);
     }
+  }
+
+  private static boolean isTimeout(@Nullable Throwable cause) {
+    return cause instanceof DefraException known && known.code() == ErrorCode.PEER_TIMEOUT;
   }
 
   private void responded(PeerAddresses hub, Connection connection) {
@@ -194,6 +205,7 @@ final class HubSelector {
   private void sessionFailed(Throwable cause) {
     HubSession ended = Objects.requireNonNull(session);
     endSession();
+    hasTimedOut = isTimeout(cause.getCause()); // the cause for which the connection is closed
     addFailure(ended.hub.id(), cause);
     if (ended.age().compareTo(RETURN_MAX) > 0) {
       returns.reset();

@@ -45,6 +45,7 @@ final class AccountCodec {
             "W",
             unlessZero(account.omittedWarnings() + Math.max(0, warnings.size() - WARNINGS_MAX)))
         .put("b", unlessZero(account.behind().toSeconds()))
+        .put("s", account.source().isEmpty() ? null : account.source())
         .put("h", unlessEmpty(account.hubsBehind()))
         .put("a", unlessZero(account.acknowledgedWithheld()))
         .put(
@@ -89,6 +90,7 @@ final class AccountCodec {
         count(fields, "E") + Math.max(0, entries.size() - ENTRIES_MAX),
         count(fields, "W") + Math.max(0, warnings.size() - WARNINGS_MAX),
         Duration.ofSeconds(Math.min(count(fields, "b"), Integer.MAX_VALUE)),
+        fields.has("s") ? printable(fields.text("s"), NAME_LENGTH_MAX) : "",
         labels(fields, "h", HUBS_MAX),
         count(fields, "a"),
         fields.list("p", Fields.class).stream()

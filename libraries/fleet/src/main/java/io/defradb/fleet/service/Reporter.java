@@ -124,7 +124,7 @@ final class Reporter {
         links.host().traffic().receivedBytes(),
         problems,
         notes,
-        account(status));
+        account(state, status));
   }
 
   /** Returns a sentence for each shared type that has lost its described form since the rollout. */
@@ -165,7 +165,7 @@ final class Reporter {
     return problems;
   }
 
-  private MemberAccount account(FlowStatus status) {
+  private MemberAccount account(FleetState state, FlowStatus status) {
     Instant overdue = links.clock().instant().minus(MemberAccount.OVERDUE);
     List<PeerId> hubsBehind =
         MemberAccount.isOverdue(status.backlogAge()) ? flows.hubsBehind(overdue) : List.of();
@@ -175,9 +175,20 @@ final class Reporter {
         0,
         0,
         flows.behind().truncatedTo(ChronoUnit.SECONDS),
+        source(state),
         hubsBehind.stream().map(PeerId::toString).toList(),
         status.account().acknowledgedWithheld(),
         status.account().pendingByCollection());
+  }
+
+  private String source(FleetState state) {
+    return state.isHub() || state.charter().hubs().size() < 2
+        ? ""
+        : flows
+            .connectedHub()
+            .flatMap(state.charter()::hub)
+            .map(Charter.CharterHub::name)
+            .orElse("");
   }
 
   /** Returns one sentence for each kind of problem, so that no kind crowds out another. */
@@ -305,6 +316,7 @@ final class Reporter {
             .toList(),
         MemberAccount.isOverdue(report.backlogAge()),
         MemberAccount.isOverdue(account.behind()),
+        account.source(),
         account.hubsBehind());
   }
 

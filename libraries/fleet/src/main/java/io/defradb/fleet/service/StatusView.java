@@ -1,7 +1,6 @@
 package io.defradb.fleet.service;
 
 import io.defradb.fleet.FleetStatus;
-import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.description.Description;
@@ -15,7 +14,6 @@ import io.defradb.fleet.peer.HelloProtocol;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.Presence;
 import io.defradb.fleet.signed.Certificate;
-import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.signed.Signed;
 import io.defradb.fleet.state.FleetState;
@@ -24,7 +22,6 @@ import io.defradb.replication.service.LinkServices;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,12 +38,12 @@ record StatusView(
     List<MemberStatus> members = new ArrayList<>();
     MemberReport report = reporter.current(state);
     if (state.isHub()) {
-      Map<String, List<String>> hubDelays = hubDelays(state, report);
+      var hubDelays = new HubDelays(state, membership, report);
       new Roster(state, membership.registry())
           .byName()
           .forEach(
               (name, member) -> {
-                List<String> delays = hubDelays.getOrDefault(member.peer().toString(), List.of());
+                List<String> delays = hubDelays.of(member);
                 members.add(
                     member.peer().equals(state.self())
                         ? own(state, report, delays)
@@ -67,27 +64,6 @@ record StatusView(
         rootKey.isPresent(),
         members,
         hello.countRejected());
-  }
-
-  /** Returns by peer ID which changes each hub lacks, according to the connected hubs. */
-  private Map<String, List<String>> hubDelays(FleetState state, MemberReport own) {
-    Map<String, List<String>> delays = new HashMap<>();
-    for (Charter.CharterHub hub : state.charter().hubs()) {
-      Optional<MemberReport> report =
-          hub.peer().equals(state.self())
-              ? Optional.of(own)
-              : membership
-                  .contact(state, hub.peer())
-                  .filter(any -> membership.sessions().isConnected(hub.peer()))
-                  .map(RegisteredDevice.Contact::report);
-      for (String peer :
-          report.map(MemberReport::account).map(MemberAccount::hubsBehind).orElse(List.of())) {
-        delays
-            .computeIfAbsent(peer, any -> new ArrayList<>())
-            .add("it has lacked changes of " + hub.name() + " for over a minute");
-      }
-    }
-    return delays;
   }
 
   private MemberStatus own(FleetState state, MemberReport report, List<String> delays) {

@@ -220,6 +220,35 @@ class FleetStatusTest {
   }
 
   @Test
+  void givenSeparatedHubs_whenTheOtherHubHasAChangeForADevice_thenTheDeviceLags() {
+    fleet.run(Duration.ofMinutes(2)); // until the device has its preferred hub
+    boolean followsA = account(hub, "pump").source().equals("hub-a");
+    SimulatedMember other = followsA ? otherHub : hub;
+    fleet.network.part("hub-a", "hub-b");
+    create(other, "Manual", "{\"page\":1}");
+    fleet.run(Duration.ofSeconds(80));
+
+    var unused = pump.host().connect(other.addresses());
+    fleet.run(Duration.ofSeconds(5));
+
+    assertThat(pump.replica().state().get("Manual")).isEmpty();
+    assertThat(row(other, "pump").state()).isEqualTo(State.LAGGING);
+    assertThat(row(other, "pump").findings()).singleElement().asString().startsWith("its hub");
+    fleet.network.join("hub-a", "hub-b");
+    awaitAtBothHubs("pump", State.OK);
+  }
+
+  @Test
+  void givenALinkThatHasTimedOut_whenTheDeviceReports_thenTheSilenceCountsAsBehind() {
+    fleet.run(Duration.ofSeconds(20));
+    List.of("hub-a", "hub-b").forEach(name -> fleet.network.part("pump", name));
+
+    fleet.run(Duration.ofSeconds(100));
+
+    assertThat(account(pump, "pump").behind()).isGreaterThan(Duration.ofSeconds(80));
+  }
+
+  @Test
   void givenReportsThatWaitBehindDataOnAThinLink_thenNoHubShowsOkWhileWritesAreOverdue() {
     fleet.run(Duration.ofSeconds(20));
     fleet.network.limitRate(2_000);

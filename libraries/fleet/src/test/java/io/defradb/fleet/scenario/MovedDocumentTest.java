@@ -2,9 +2,18 @@ package io.defradb.fleet.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
-import io.defradb.db.DocumentWriter.EncryptionChoice; import io.defradb.fleet.testing.SimulatedFleet; import io.defradb.fleet.testing.SimulatedMember; import io.defradb.multiformats.Cid;  import io.defradb.db.txn.StoreDatabase; import io.defradb.schema.CollectionVersion; import java.time.Duration; import java.util.List;
-import java.util.Map; import java.util.Random; import java.util.HexFormat;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** A cut history does not hide the unsent writes of a document that has left its filter. */
@@ -47,7 +56,8 @@ class MovedDocumentTest {
     separate(north);
     update(north, "{'site':'south'}");
     update(hub, "{'text':'a'}", "{'text':'b'}", "{'text':'c'}");
-    Cid head = hub.replica().database().read(it -> it.commits().compositeHeads(task)).orElseThrow().get(0);
+    Cid head =
+        hub.replica().database().read(it -> it.commits().compositeHeads(task)).orElseThrow().get(0);
     north.replica().merge("Task", head, hub.replica().below(head));
     long seq = north.feed().info().newestSeq() - 1;
     var database = (StoreDatabase) north.replica().database();
@@ -82,6 +92,8 @@ class MovedDocumentTest {
     fleet.run(Duration.ofMinutes(4));
 
     assertThat(hub.replica().state().get("Task").toString()).doesNotContain("unsent");
-    assertThat(north.replication().account().entries()).singleElement().satisfies(it -> assertThat(it.samples()).containsExactly(task.text()));
+    assertThat(north.replication().account().entries())
+        .singleElement()
+        .satisfies(it -> assertThat(it.samples()).containsExactly(task.text()));
   }
 }

@@ -210,7 +210,9 @@ public final class Backlog {
     return found;
   }
 
-  /** Returns pending documents in the order in which they are found, with their collections' IDs. */
+  /**
+   * Returns pending documents in the order in which they are found, with their collections' IDs.
+   */
   private Map<DocId, String> pending(long lastSeq, int max) {
     Map<DocId, String> found = new LinkedHashMap<>();
     Set<DocId> unaccepted = unconfirmed.unacceptedDocuments();

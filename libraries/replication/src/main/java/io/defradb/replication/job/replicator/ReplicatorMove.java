@@ -38,7 +38,9 @@ public record ReplicatorMove(Database database, Replicators replicators) {
       Map<String, Bytes> pending = PeerEntries.PENDING.all(snapshot.local(), from, value -> value);
       ConflictRetry.OWN.commit( // the documents keep their ages
           database,
-          it -> pending.forEach((name, at) -> PeerEntries.PENDING.put(it.local(), to.id(), name, at)));
+          it ->
+              pending.forEach(
+                  (name, at) -> PeerEntries.PENDING.put(it.local(), to.id(), name, at)));
       new ReplicatorStore(database)
           .change(
               to.id(),

@@ -116,7 +116,9 @@ class ReplicatorTaskTest {
 
     List<LogEntry> log = a.replica().log(0);
     Backlog.Size size =
-        a.replica().database().read(it -> Backlog.stored(it, b.host().id(), FilterCompiler.UNSUPPORTED).size());
+        a.replica()
+            .database()
+            .read(it -> Backlog.stored(it, b.host().id(), FilterCompiler.UNSUPPORTED).size());
     assertThat(size.oldest())
         .isEqualTo(log.get(log.size() - 3).time())
         .isBefore(log.get(log.size() - 2).time());
