@@ -161,7 +161,27 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
   private boolean mayLookLost(Write write) {
     return world.ledger.wasErased(write.docId())
         || world.active().anyMatch(member -> member.hasBegunAgain(write.docId()))
-        || mayLookRepeated(write);
+        || mayLookRepeated(write)
+        || mayLookEqual(write);
+  }
+
+  /**
+   * Returns whether a target of the author has a write of a deleted document from a relay, and
+   * without a signature. It cannot tell the author's push from an equal write that the deletion
+   * hides.
+   */
+  private boolean mayLookEqual(Write write) {
+    return world.ledger.writes(write.docId()).stream()
+            .anyMatch(it -> it.kind() == Write.Kind.DELETE)
+        && world
+            .members()
+            .anyMatch(it -> it.hasUnsignedFromRelay(write) && pushesTo(write.author(), it));
+  }
+
+  private static boolean pushesTo(Member sender, Member target) {
+    return sender.isRunning()
+        && sender.node.replication().status().stream()
+            .anyMatch(it -> it.peerId().equals(target.peerId));
   }
 
   /**

@@ -2,6 +2,7 @@ package io.defradb.simulation.world;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.HistoryCut;
 import io.defradb.document.DocId;
@@ -12,6 +13,7 @@ import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,7 @@ public final class Member {
   private final Set<DocId> everStored = new HashSet<>();
   private final Set<DocId> begunAgain = new HashSet<>();
   private @Nullable Duration firstRestart;
+  private final Map<Cid, String> unsignedSenders = new HashMap<>();
   private Journal journal = new Journal();
   private @Nullable Map<DocId, Copy> copies;
   private Duration copiesTime = Duration.ZERO;
@@ -207,6 +210,9 @@ public final class Member {
         world.ledger.addCommit(entry.docId(), entry.cid(), entry.heads(), world.now());
         addCommits(entry.cid(), entry.seq());
         everStored.add(entry.docId());
+        if (entry.signer() == null && entry.origin() instanceof Origin.Remote remote) {
+          unsignedSenders.putIfAbsent(entry.cid(), remote.peerId());
+        }
       }
     }
   }
@@ -281,6 +287,12 @@ public final class Member {
   /** Returns whether it has ever applied a commit, even if its disk has lost it since. */
   public boolean hasEverApplied(Cid commit) {
     return everApplied.contains(commit);
+  }
+
+  /** Returns whether it has received a write without a signature, and not from its author. */
+  public boolean hasUnsignedFromRelay(Write write) {
+    String sender = unsignedSenders.get(write.cid());
+    return sender != null && !sender.equals(write.author().peerId);
   }
 
   public boolean hasEverStored(DocId docId) {
