@@ -14,7 +14,9 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.RetryTimer;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -83,6 +85,49 @@ final class DescriptionFollower {
     return state.equals(followed) && state.signedDescription() != null && progress.error.isEmpty();
   }
 
+  /**
+   * Returns a phrase for each type and retention rule that was changed locally since the rollout.
+   */
+  List<String> deviations(FleetState state) {
+    if (!hasFollowed(state)) {
+      return List.of();
+    }
+    Description description = state.description().orElseThrow();
+    List<CollectionVersion> active = links.database().read(it -> it.catalog().active());
+    List<String> found = new ArrayList<>();
+    for (CollectionVersion type : description.definitions().active()) {
+      if (active.stream().noneMatch(local -> covers(local, type))) {
+        found.add(
+            "the shared type "
+                + type.name()
+                + " was dropped or deactivated, or its active version lacks a field");
+      }
+    }
+    state.member().stream()
+        .flatMap(self -> retention().deviating(state, self, description).stream())
+        .forEach(
+            name ->
+                found.add("the fleet's retention rule of " + name + " was removed or replaced"));
+    return found;
+  }
+
+  private static boolean covers(CollectionVersion local, CollectionVersion type) {
+    return local.collectionId().equals(type.collectionId())
+        && type.schema().fields().stream().allMatch(it -> local.field(it.name()).isPresent());
+  }
+
+  private MemberRetention retention() {
+    return new MemberRetention(links.retention(), store);
+  }
+
+  /**
+   * Has the description applied again, which ends the deviations. Call it in {@link #exclusively}.
+   */
+  void repeat() {
+    attempted = Bytes.EMPTY;
+    followed = null;
+  }
+
   /** Applies what has changed. Does nothing if another thread is changing the schema. */
   void follow() {
     if (!lock.tryLock()) {
@@ -123,8 +168,7 @@ final class DescriptionFollower {
     try {
       links.database().signWholeCommits(description.signsWholeCommits());
       apply(description);
-      var retention = new MemberRetention(links.retention(), store);
-      state.member().ifPresent(self -> retention.apply(state, self, description));
+      state.member().ifPresent(self -> retention().apply(state, self, description));
       List<String> notes = progress.notes;
       if (progress.number != description.number()) {
         notes = List.copyOf(newNotes);

@@ -29,6 +29,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,7 +46,16 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
 
   @Override
   public Plan plan(String yaml, Principal caller) {
-    return prepare(yaml, caller).plan();
+    return withRepairs(prepare(yaml, caller).plan());
+  }
+
+  /** Adds the steps that make this hub conform again. They need no new description. */
+  private Plan withRepairs(Plan plan) {
+    List<String> steps = new ArrayList<>(plan.steps());
+    member.membership.records().state().stream()
+        .flatMap(state -> member.follower.deviations(state).stream())
+        .forEach(it -> steps.add("Repair this hub, on which " + it + "."));
+    return new Plan(plan.fleet(), plan.number(), steps, plan.strandings(), plan.warnings());
   }
 
   private Rollout.Prepared prepare(String yaml, Principal caller) {
@@ -83,13 +93,17 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
             throw changed();
           }
           confirmation.check(prepared.plan().strandings());
+          Plan plan = withRepairs(prepared.plan());
+          if (!plan.equals(prepared.plan())) {
+            member.follower.repeat();
+          }
           if (!prepared.plan().steps().isEmpty()) {
             member.follower.apply(
                 prepared.next()); // so that no member gets what a hub cannot apply
           }
           records.exclusively(() -> publish(base, prepared, yaml));
           member.activate();
-          return prepared.plan();
+          return plan;
         });
   }
 

@@ -35,8 +35,7 @@ record MemberRetention(Retention retention, FleetStore store) {
    * collection is left without a policy, the other rules are applied, and the error is thrown.
    */
   void apply(FleetState state, Member self, Description description) {
-    List<String> keepers =
-        FlowPlans.hubsOfGroup(state, self).stream().map(MemberRetention::keeper).toList();
+    List<String> keepers = keepers(state, self);
     Map<String, RetentionRule> rules = new TreeMap<>();
     description
         .retention(self.role(), self.labels())
@@ -89,6 +88,24 @@ record MemberRetention(Retention retention, FleetStore store) {
     if (!errors.isEmpty()) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, String.join("; ", errors));
     }
+  }
+
+  /**
+   * Returns the collections whose policy is not that of their rule, which must have been applied.
+   */
+  List<String> deviating(FleetState state, Member self, Description description) {
+    Map<String, RetentionPolicy> current = retention.policies();
+    return description.retention(self.role(), self.labels()).stream()
+        .filter(
+            rule ->
+                !rule.policy(self.name(), self.labels(), keepers(state, self))
+                    .equals(current.get(rule.collection())))
+        .map(RetentionRule::collection)
+        .toList();
+  }
+
+  private static List<String> keepers(FleetState state, Member self) {
+    return FlowPlans.hubsOfGroup(state, self).stream().map(MemberRetention::keeper).toList();
   }
 
   /** Returns why a rule removes nothing yet; empty if enough hubs have joined. */

@@ -18,7 +18,6 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.replication.service.PeerNetwork;
-import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -49,6 +48,9 @@ final class Reporter {
 
   /** The time in which a link to a hub follows a new connection. */
   private static final Duration LINK_TIME = Duration.ofSeconds(10);
+
+  private static final String REPAIR =
+      "; to restore it, restart this member, or apply the file at it if it is a hub. After a drop, also run `defradb fleet check --repair`";
 
   private final Membership membership;
   private final LinkServices links;
@@ -86,7 +88,7 @@ final class Reporter {
   MemberReport current(FleetState state) {
     FlowStatus status = flows.status();
     List<String> problems = new ArrayList<>(ownProblems(state));
-    problems.addAll(departedTypes(state));
+    follower.deviations(state).forEach(it -> problems.add(it + REPAIR));
     tasks.poll();
     tasks.problem().ifPresent(problems::add);
     List<String> waiting = new ArrayList<>();
@@ -125,28 +127,6 @@ final class Reporter {
         problems,
         notes,
         account(state, status));
-  }
-
-  /** Returns a sentence for each shared type that has lost its described form since the rollout. */
-  private List<String> departedTypes(FleetState state) {
-    if (!follower.hasFollowed(state)) {
-      return List.of();
-    }
-    List<CollectionVersion> active = links.database().read(it -> it.catalog().active());
-    return state.description().orElseThrow().definitions().active().stream()
-        .filter(type -> active.stream().noneMatch(local -> covers(local, type)))
-        .map(
-            type ->
-                "the shared type "
-                    + type.name()
-                    + " was dropped or deactivated, or its active version lacks a field; restart"
-                    + " this member, and then run `defradb fleet check --repair`")
-        .toList();
-  }
-
-  private static boolean covers(CollectionVersion local, CollectionVersion type) {
-    return local.collectionId().equals(type.collectionId())
-        && type.schema().fields().stream().allMatch(it -> local.field(it.name()).isPresent());
   }
 
   /**

@@ -11,6 +11,7 @@ import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
+import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
@@ -104,6 +105,50 @@ class FleetStatusTest {
     hub.kill();
     hub.start();
     awaitAtBothHubs("hub-a", State.OK);
+  }
+
+  @Test
+  void givenADroppedType_whenTheSameFileIsApplied_thenItsDocumentsFlowAgain() {
+    DocId before = create(pump, "Part", "{\"sku\":\"before\"}");
+    fleet.await("the hubs have it", () -> has(hub, before) && has(otherHub, before));
+    ConflictRetry.OWN.commit(
+        hub.replica().database(),
+        it -> new CollectionEditor().remove(it, Principal.NODE, List.of("Part"), true));
+    awaitAtBothHubs("hub-a", State.FAILING);
+
+    assertThat(SimulatedFleet.apply(hub, YAML).steps()).singleElement().asString().contains("Part");
+
+    DocId up = create(pump, "Part", "{\"sku\":\"up\"}");
+    DocId down = create(hub, "Part", "{\"sku\":\"down\"}");
+    fleet.await("both arrive", () -> has(hub, up) && has(pump, down) && has(otherHub, down));
+    awaitAtBothHubs("hub-a", State.OK);
+    var repair = hub.fleet().check(FleetCheck.Request.ALL.repairing());
+    fleet.await("the repair has ended", repair::isDone);
+    assertThat(has(hub, before)).isTrue();
+    assertThat(SimulatedFleet.apply(hub, YAML).steps()).isEmpty();
+  }
+
+  private static boolean has(SimulatedMember node, DocId docId) {
+    return node.replica()
+        .database()
+        .read(it -> it.commits().tip(it.catalog().requireByName("Part"), docId).isPresent());
+  }
+
+  @Test
+  void givenARetentionRule_whenADeviceRemovesItsPolicy_thenItIsFailingUntilItRestarts() {
+    SimulatedFleet.apply(hub, YAML + "retention: [{collection: Manual, evictAfter: 1d}]");
+    fleet.await("the device has the rule", () -> !pump.retention().policies().isEmpty());
+
+    pump.retention().set("Manual", null);
+
+    awaitAtBothHubs("pump", State.FAILING);
+    assertThat(report(hub, "pump").problems())
+        .singleElement()
+        .asString()
+        .contains("rule of Manual");
+    pump.kill();
+    pump.start();
+    awaitAtBothHubs("pump", State.OK);
   }
 
   @Test
