@@ -186,7 +186,7 @@ public final class FilteredSync {
               }
               Runnable step = next == null ? this::endSource : () -> readOwn(source, next);
               return fetch(source, page.documents())
-                  .thenComposeAsync(done -> bringBack(page.others()), returns.workers())
+                  .thenComposeAsync(done -> bringBack(source, page.others()), returns.workers())
                   .thenApply(done -> step);
             },
             returns.workers())
@@ -196,41 +196,35 @@ public final class FilteredSync {
   /** Fetches a page. A document that cannot return does not keep those of later pages away. */
   private CompletionStage<Void> fetch(PeerAddresses source, List<ChainHeads> listed) {
     count += listed.size();
-    return returns
-        .fetchListed(collection, listed, source)
-        .exceptionally(
-            failure -> {
-              noteIncomplete(failure);
-              return null;
-            });
+    return returns.fetchListed(collection, listed, source).exceptionally(this::noteIncomplete);
   }
 
   /**
    * Brings back the evicted ones among documents that may match, and counts those that do. A
    * document that a change of the flows has hidden would fail every filter, so it fails none.
    */
-  private CompletionStage<Void> bringBack(List<DocId> docIds) {
+  private CompletionStage<Void> bringBack(PeerAddresses source, List<DocId> docIds) {
     if (docIds.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     return returns
         .bringBack(collection, docIds, returns.keepers(collection))
-        .handleAsync(
-            (done, failure) -> {
-              if (failure != null && !hasOtherFlows) {
-                noteIncomplete(failure);
-              }
-              count += returns.retention().countMatching(collection, filter, docIds);
-              return null;
-            },
+        .exceptionally(failure -> hasOtherFlows ? null : noteIncomplete(failure))
+        .thenComposeAsync(
+            done -> new MissedDepartures(returns, collection).fetch(docIds, source),
+            returns.workers())
+        .exceptionally(this::noteIncomplete)
+        .thenRunAsync(
+            () -> count += returns.retention().countMatching(collection, filter, docIds),
             returns.workers());
   }
 
-  private void noteIncomplete(Throwable failure) {
+  private @Nullable Void noteIncomplete(Throwable failure) {
     if (!isIncomplete) {
       isIncomplete = true;
       errors.add(KeeperClient.describe(failure));
     }
+    return null;
   }
 
   private void endSource() {

@@ -12,6 +12,7 @@ import io.defradb.event.EventBus;
 import io.defradb.graphql.execution.FilterText;
 import io.defradb.libp2p.host.Host;
 import io.defradb.replication.job.retention.DocumentReturns;
+import io.defradb.replication.job.retention.MissedDepartures;
 import io.defradb.replication.service.DeviceServices;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /** A started sync: its network services, its driver and the listeners of its status. */
@@ -122,8 +124,15 @@ public final class RunningSync implements Sync {
             .database()
             .read(transaction -> transaction.catalog().requireByName(collection));
     DocumentReturns returns = services.links().returns();
-    List<DocId> absent =
-        await(returns.bringBackOwn(version, documents).toCompletableFuture(), timeout);
+    List<DocId> requested = returns.absent(version, documents);
+    CompletionStage<List<DocId>> fetched =
+        returns
+            .bringBackOwn(version, documents)
+            .thenComposeAsync(
+                left ->
+                    new MissedDepartures(returns, version).fetch(requested).thenApply(done -> left),
+                returns.workers());
+    List<DocId> absent = await(fetched.toCompletableFuture(), timeout);
     if (!absent.isEmpty()) {
       throw new DefraException(
           ErrorCode.UNAVAILABLE,
