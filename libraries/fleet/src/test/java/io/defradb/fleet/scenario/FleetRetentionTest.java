@@ -520,6 +520,27 @@ class FleetRetentionTest {
   }
 
   @Test
+  void givenOwnCommitsAboveHiddenOnes_whenRequestedWithoutAMarker_thenTheErrorNamesTheFlow() {
+    String up =
+        YAML.replace(", {name: hub-b}", "") + "retention: [{collection: Reading, evictAfter: 1h}]";
+    var fleet = new SimulatedFleet(1, up.replace("direction: up", "direction: both"), true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    DocId foreign = create(fleet.hub, "foreign");
+    fleet.await("the device has it", () -> !names(device).isEmpty());
+    device.replica().update(READING, foreign, "{\"name\":\"changed\"}");
+    SimulatedFleet.apply(fleet.hub, up);
+    fleet.run(Duration.ofSeconds(30));
+    device.retention().truncate(READING, Principal.NODE, true);
+    fleet.run(Duration.ofSeconds(5));
+
+    var request =
+        device.replication().sync(READING, List.of(foreign.text()), null).toCompletableFuture();
+    fleet.await("the request has ended", request::isDone);
+
+    assertThatThrownBy(request::join).hasMessageContaining("a flow sends the document down");
+  }
+
+  @Test
   void
       givenACutDocumentThatHasLeftItsFilter_whenTheHubChangedItMeanwhile_thenItsSummaryHasBothChanges() {
     String yaml =

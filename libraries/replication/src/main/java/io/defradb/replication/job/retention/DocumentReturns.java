@@ -24,9 +24,12 @@ import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 
 /**
  * Brings evicted documents back with the history that they had. Its methods read and write the
@@ -70,11 +73,13 @@ public record DocumentReturns(
 
   /**
    * Brings documents back like {@link #bringBack}. For those without a marker, it fetches the last
-   * state that this node has written. Returns the documents that are still absent.
+   * state that this node has written. Returns the documents that are still absent, or fails with
+   * the cause if a source has listed one of them.
    */
   public CompletionStage<List<DocId>> bringBackOwn(
       CollectionVersion collection, List<DocId> docIds) {
     List<PeerAddresses> sources = sources(collection);
+    var failure = new AtomicReference<Throwable>();
     CompletionStage<Void> done = bringBack(collection, docIds, sources);
     for (PeerAddresses source : sources) {
       for (int i = 0; i < docIds.size(); i += WrittenDocuments.DOCUMENTS_MAX) {
@@ -82,22 +87,37 @@ public record DocumentReturns(
             docIds.subList(i, Math.min(docIds.size(), i + WrittenDocuments.DOCUMENTS_MAX));
         done =
             done.thenComposeAsync(
-                before -> fetchOwn(collection, absent(collection, part), source), workers);
+                before -> fetchOwn(collection, absent(collection, part), source, failure::set),
+                workers);
       }
     }
-    return done.thenApplyAsync(all -> absent(collection, docIds), workers);
+    return done.thenApplyAsync(all -> absent(collection, docIds), workers)
+        .thenCompose(
+            absent ->
+                absent.isEmpty() || failure.get() == null
+                    ? CompletableFuture.completedFuture(absent)
+                    : CompletableFuture.failedFuture(failure.get()));
   }
 
   /** Never fails, because another source may have the documents. */
   private CompletionStage<Void> fetchOwn(
-      CollectionVersion collection, List<DocId> docIds, PeerAddresses source) {
+      CollectionVersion collection,
+      List<DocId> docIds,
+      PeerAddresses source,
+      Consumer<Throwable> onFetchFailure) {
     var request =
         new KeeperRequest.Listing(
             collection.collectionId(), Sharing.UNFILTERED, ChainHeads.COLLECTION, docIds);
     return docIds.isEmpty()
         ? CompletableFuture.completedFuture(null)
         : listOwn(source, request)
-            .thenComposeAsync(page -> fetchListed(collection, page.documents(), source), workers)
+            .thenComposeAsync(
+                page ->
+                    fetchListed(collection, page.documents(), source)
+                        .whenComplete(
+                            (done, failure) ->
+                                Optional.ofNullable(failure).ifPresent(onFetchFailure)),
+                workers)
             .exceptionally(failure -> null);
   }
 
@@ -134,7 +154,7 @@ public record DocumentReturns(
             .map(chain -> DocumentHeads.of(chain.docId(), chain.heads()))
             .toList();
     return fetchRequested(collection, documents, source)
-        .thenAccept(
+        .thenAcceptAsync(
             results -> {
               for (FetchedDocument document : results) {
                 if (document.state() != FetchedDocument.State.APPLIED) {
@@ -142,12 +162,13 @@ public record DocumentReturns(
                       ErrorCode.UNAVAILABLE,
                       document.error().isEmpty()
                           ? "this node lacks the encryption key"
-                          : document.error(),
+                          : explain(collection, document.error()),
                       "DocID",
                       document.docId());
                 }
               }
-            });
+            },
+            workers);
   }
 
   /** Returns the documents that this node does not store, among some documents. */
@@ -196,7 +217,7 @@ public record DocumentReturns(
             error ->
                 attempt(
                     collection,
-                    docIds,
+                    evicted.stream().map(it -> new DocId(it.docId())).toList(),
                     sources.subList(1, sources.size()),
                     errors.isEmpty() ? error : errors + "; " + error),
             workers);
