@@ -76,6 +76,10 @@ public enum Reason {
       State.LOST,
       "This node has evicted the documents, and their markers have expired. The keepers have lost"
           + " later documents, so they may lack these, too. Look for them on a keeper."),
+  PARTLY_RETURNED(
+      State.WITHHELD,
+      "Only a part of the history of these evicted documents has returned, so they show an older"
+          + " state and reject writes. Fetch them again while a keeper is reachable."),
   COUNTER_INEXACT(
       State.LOST,
       "Counters of the documents may lack increments. Their history was cut, and the nodes could"

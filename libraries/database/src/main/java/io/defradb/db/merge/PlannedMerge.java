@@ -87,7 +87,7 @@ final class PlannedMerge {
     }
     List<DefraException> violations = apply(commits, admission);
     List<Cid> stages = plan.stages(commits.size(), commitsMax);
-    source.pruned().advanceReturn(requested, stages, source::isApplied);
+    source.pruned().advanceReturn(requested, commits.size(), stages, source::isApplied);
     return new MergeOutcome.Applied(commits.size(), stages, violations);
   }
 

@@ -104,9 +104,13 @@ final class PrunedBlocks {
 
   /**
    * Records the progress of a returning history, and ends the return once all heads are applied.
-   * {@code stages} are the ancestors that are merged next.
+   * Until then the document shows an older state, so the account lists it.
+   *
+   * @param commits the number of commits that this merge has applied
+   * @param stages the ancestors that are merged next
    */
-  void advanceReturn(CollectionVersion collection, List<Cid> stages, Predicate<Cid> isApplied) {
+  void advanceReturn(
+      CollectionVersion collection, int commits, List<Cid> stages, Predicate<Cid> isApplied) {
     ForgottenCommits selected = forgotten;
     if (selected == null || !selected.isReturning()) {
       return;
@@ -114,14 +118,18 @@ final class PrunedBlocks {
     Eviction eviction = Objects.requireNonNull(selected.eviction());
     if (eviction.heads().stream().allMatch(isApplied)) {
       endReturn(collection, selected.markers(), eviction);
-    } else if (!stages.isEmpty()) {
+    } else if (commits > 0) {
       selected.markers().put(eviction.withParts(stages));
+      account.add(Reason.PARTLY_RETURNED, collection.name(), List.of(selected.markers().docId()));
     }
   }
 
   /** Deletes the marker of a document that has returned, and is therefore not lost. */
   void endReturn(CollectionVersion collection, DocumentMarkers document, Eviction marker) {
     document.delete(MarkerIndex.EVICTION);
+    if (marker.state() == Eviction.State.RETURNING_IN_PARTS) {
+      account.resolve(Reason.PARTLY_RETURNED, collection.name(), List.of(document.docId()));
+    }
     if (marker.isLost()) {
       account.subtract(Reason.KEEPER_LOST, collection.name(), List.of(document.docId()));
     }

@@ -8,18 +8,27 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
+import io.defradb.db.log.Origin;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.Eviction;
+import io.defradb.db.merge.AcceptedHistory;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentDifference;
 import io.defradb.replication.testing.CommitLedger;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
+import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -72,6 +81,33 @@ class EvictionTest extends RetentionNodes {
     assertThat(hub.replica().state().get("Stock"))
         .singleElement()
         .matches(stock -> stock.get("amount").asInt() == 2);
+  }
+
+  @Test
+  void givenAReturnThatIsInterrupted_thenTheAccountNamesTheDocumentUntilItIsComplete() {
+    DocId docId = create(edge, "meter");
+    increment(edge, docId, 5);
+    edge.retention().set(READING, evictAfter(1, hub));
+    run(5);
+    Cid head = hub.replica().tips().keySet().iterator().next();
+    Map<Cid, Bytes> blocks = new HashMap<>(hub.replica().below(head));
+    blocks.put(head, hub.replica().raw(head));
+
+    try (Transaction transaction =
+        edge.replica().database().begin(new Origin.Remote(hub.id().toString()))) {
+      CollectionVersion collection = transaction.catalog().requireByName(READING);
+      DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
+      markers.put(markers.eviction().withState(Eviction.State.RETURNING));
+      transaction.merger().merge(collection, head, blocks, 3, AcceptedHistory.RECOVERED);
+      transaction.commit();
+    }
+
+    assertThat(total(edge)).isEqualTo(2);
+    assertThat(edge.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.PARTLY_RETURNED, READING, 1, List.of(docId)));
+    sync(READING, docId);
+    assertThat(total(edge)).isEqualTo(5);
+    assertThat(edge.replication().account().entries()).isEmpty();
   }
 
   @Test
