@@ -1,5 +1,7 @@
 package io.defradb.fleet.service;
 
+import io.defradb.fleet.MemberAccount;
+import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.flow.FlowPlan;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Derives a member's links to hubs from the fleet's records. */
 final class FlowPlans {
@@ -74,15 +77,26 @@ final class FlowPlans {
         .map(state::addresses);
   }
 
-  /** Returns the name of the hub that a member prefers for its flows, among some hubs. */
-  static Optional<String> preferredHub(
-      FleetState state, Member member, Predicate<Charter.CharterHub> isConnected) {
+  /**
+   * Returns the name of the hub that a member uses for its flows, among some hubs: the hub that its
+   * report names, and otherwise the hub that it prefers.
+   */
+  static Optional<String> usedHub(
+      FleetState state,
+      Member member,
+      @Nullable MemberReport report,
+      Predicate<Charter.CharterHub> isConnected) {
+    String source =
+        Optional.ofNullable(report)
+            .map(MemberReport::account)
+            .map(MemberAccount::source)
+            .orElse("");
     Optional<String> group = state.group(member);
     return state.charter().hubs().stream()
         .filter(isConnected)
         .min(
-            Comparator.comparing(
-                    (Charter.CharterHub hub) -> !group.equals(state.group(hub.toMember())))
+            Comparator.comparing((Charter.CharterHub hub) -> !hub.name().equals(source))
+                .thenComparing(hub -> !group.equals(state.group(hub.toMember())))
                 .thenComparing(preference(member.peer())))
         .map(Charter.CharterHub::name);
   }

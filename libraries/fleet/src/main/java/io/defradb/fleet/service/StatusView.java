@@ -71,8 +71,8 @@ record StatusView(
     String hub =
         state.isHub()
             ? self.name()
-            : FlowPlans.preferredHub(
-                    state, self, each -> membership.sessions().isConnected(each.peer()))
+            : FlowPlans.usedHub(
+                    state, self, report, each -> membership.sessions().isConnected(each.peer()))
                 .orElse("");
     boolean isRevoked = state.member().isEmpty() || hello.isSelfRevoked();
     Signed<Certificate> certificate = state.certificate();
@@ -134,9 +134,10 @@ record StatusView(
         member.labels(),
         state.group(member).orElse(""),
         summary,
-        FlowPlans.preferredHub(
+        FlowPlans.usedHub(
                 state,
                 member,
+                report,
                 hub -> presences.stream().anyMatch(each -> each.hub().equals(hub.name())))
             .or(() -> contact.map(RegisteredDevice.Contact::hub))
             .orElse(""),

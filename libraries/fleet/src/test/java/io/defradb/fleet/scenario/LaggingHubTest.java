@@ -90,6 +90,29 @@ class LaggingHubTest {
   }
 
   @Test
+  void givenADeviceAtItsSecondHub_whenItAlsoConnectsToThePreferredHub_thenTheSecondIsShown() {
+    SimulatedMember device = fleet.join("pump", "", Map.of("site", "north"));
+    fleet.run(Duration.ofMinutes(2)); // until the device has its preferred hub
+    SimulatedMember preferred = shownHub(device).equals("hub-a") ? fleet.hub : hubB;
+    String second = preferred == hubB ? "hub-a" : "hub-b";
+    fleet.network.part("pump", preferred.name());
+    fleet.network.cut("pump", preferred.name());
+    fleet.await("it has switched", () -> shownHub(device).equals(second));
+    fleet.run(Duration.ofSeconds(3));
+    fleet.network.join("pump", preferred.name());
+
+    var unused = device.host().connect(preferred.addresses());
+    fleet.run(Duration.ofSeconds(8));
+
+    assertThat(device.host().isConnected(preferred.id())).isTrue();
+    assertThat(List.of(fleet.hub, hubB, device)).map(LaggingHubTest::shownHub).containsOnly(second);
+  }
+
+  private static String shownHub(SimulatedMember viewer) {
+    return SimulatedFleet.find(viewer, "pump").orElseThrow().hub();
+  }
+
+  @Test
   void givenADeviceThatReachesOneHub_whenItWithholdsAWrite_thenTheOtherHubShowsThat() {
     fleet.network.part("pump", "hub-b");
     SimulatedMember device = fleet.join("pump", "", Map.of("site", "north"));
