@@ -64,10 +64,15 @@ public record WithoutFleet(World world, Dice dice) implements Feature {
     }
   }
 
+  /** A summary's head that changes no value leaves a fingerprint, and need not become a head. */
   private boolean contains(Member device, Copy atHub) {
     return device
         .copy(atHub.docId())
-        .filter(own -> world.ledger.history(own.heads()).containsAll(atHub.heads()))
+        .filter(
+            own ->
+                world.ledger.history(own.heads()).containsAll(atHub.heads())
+                    || (device.isSummarized(atHub.type(), atHub.docId())
+                        && atHub.heads().stream().allMatch(device.journal()::has)))
         .isPresent();
   }
 }
