@@ -71,6 +71,17 @@ public final class RetentionRecords {
     return read(POLICY).map(RetentionPolicy::read).orElse(null);
   }
 
+  /**
+   * Returns whether a collection has evicted documents that have not returned. Those whose markers
+   * have expired count until the collection is truncated.
+   */
+  public static boolean lacksEvicted(Transaction transaction, CollectionVersion collection) {
+    var records = new RetentionRecords(transaction, collection);
+    return transaction.markers().hasEvicted(collection.collectionId())
+        || (records.get(Figure.EVICTED_DOCUMENTS) > 0
+            && records.get(Figure.UNMARKED_UNTIL) > records.get(Figure.TRUNCATED_AT));
+  }
+
   /** Replaces the policy; {@code null} removes it. Its keepers join those of earlier policies. */
   public void setPolicy(@Nullable RetentionPolicy policy) {
     if (policy == null) {

@@ -15,7 +15,8 @@ public final class UniqueIndexRule {
   /** Throws UNSUPPORTED if the collection evicts documents, or has evicted some. */
   public static void require(Transaction transaction, CollectionVersion collection) {
     RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
-    if ((policy != null && policy.evicts()) || hasEvicted(transaction, collection)) {
+    if ((policy != null && policy.evicts())
+        || RetentionRecords.lacksEvicted(transaction, collection)) {
       throw new DefraException(ErrorCode.UNSUPPORTED, REASON, "Collection", collection.name());
     }
   }
@@ -24,21 +25,12 @@ public final class UniqueIndexRule {
   public static void requireForKey(Transaction transaction, CollectionVersion collection) {
     RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
     if ((policy == null || !policy.options().contains(RetentionPolicy.Option.WRITE_ONCE))
-        && hasEvicted(transaction, collection)) {
+        && RetentionRecords.lacksEvicted(transaction, collection)) {
       throw new DefraException(
           ErrorCode.UNSUPPORTED,
           "a new @key cannot see evicted documents, so a write of their keys would create them again. Remove the retention policy and bring them back with `p2p document sync --filter`, or choose write-once if none is written again",
           "Collection",
           collection.name());
     }
-  }
-
-  /** Includes the documents whose markers have expired, until the collection is truncated. */
-  private static boolean hasEvicted(Transaction transaction, CollectionVersion collection) {
-    var records = new RetentionRecords(transaction, collection);
-    return transaction.markers().hasEvicted(collection.collectionId())
-        || (records.get(RetentionRecords.Figure.EVICTED_DOCUMENTS) > 0
-            && records.get(RetentionRecords.Figure.UNMARKED_UNTIL)
-                > records.get(RetentionRecords.Figure.TRUNCATED_AT));
   }
 }

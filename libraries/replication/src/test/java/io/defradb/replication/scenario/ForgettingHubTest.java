@@ -1,6 +1,7 @@
 package io.defradb.replication.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.policy.RetentionPolicy;
@@ -159,6 +160,25 @@ class ForgettingHubTest extends RetentionNodes {
         .read(it -> it.commits().compositeHeads(docId))
         .orElseThrow()
         .get(0);
+  }
+
+  @Test
+  void givenADocumentThatOnlyKafkaHas_whenFetchedByFilter_thenTheOthersArriveWithAnError() {
+    create(edge, "old");
+    evictAtHub();
+    hub.retention().set(READING, afterKafka(Duration.ofDays(1), 0, 0));
+    create(edge, "new");
+    var keepers = List.of(hub.id().toString());
+    edge.retention()
+        .set(READING, new RetentionPolicy(Duration.ZERO, "", 0, 0, null, keepers, 0, "", Set.of()));
+    run(30);
+    assertThat(readings(edge)).isEmpty();
+
+    var fetch = edge.replication().syncMatching(READING, "{}").toCompletableFuture();
+    run(10);
+
+    assertThatThrownBy(() -> fetch.getNow(0L)).hasMessageContaining("Only Kafka has those");
+    assertThat(readings(edge)).extracting(it -> it.get("name").asText()).containsExactly("new");
   }
 
   private void evictAtHub() {

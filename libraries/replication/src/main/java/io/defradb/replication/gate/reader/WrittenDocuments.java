@@ -4,6 +4,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -33,9 +34,10 @@ import org.jspecify.annotations.Nullable;
  * @param others the further documents outside such a flow that may match, and of which the peer can
  *     have had a state: it has written to them, or they have left the flow
  * @param next the DocID at which the next page begins; {@code null} at the end
+ * @param hasEvicted whether this node has evicted documents of the collection, which no page lists
  */
 public record WrittenDocuments(
-    List<ChainHeads> documents, List<DocId> others, @Nullable DocId next) {
+    List<ChainHeads> documents, List<DocId> others, @Nullable DocId next, boolean hasEvicted) {
   /** The greatest number of documents that a request names. */
   public static final int DOCUMENTS_MAX = 256;
 
@@ -61,9 +63,10 @@ public record WrittenDocuments(
     CommitReader commits = view.transaction().commits();
     Scope matching = view.requested(collection, filter);
     Scope flow = view.scope(collectionId);
+    boolean hasEvicted = RetentionRecords.lacksEvicted(view.transaction(), collection);
     boolean isOutsideOnly = docIds.isEmpty() && view.sentFilter(collection).isPresent();
     if (isOutsideOnly && flow.isWhole()) {
-      return new WrittenDocuments(List.of(), List.of(), null);
+      return new WrittenDocuments(List.of(), List.of(), null, hasEvicted);
     }
     List<DocId> examined = new ArrayList<>(docIds.stream().limit(DOCUMENTS_MAX).toList());
     if (docIds.isEmpty()) {
@@ -80,7 +83,10 @@ public record WrittenDocuments(
       if (i == EXAMINED_MAX || listed.size() + others.size() == DOCUMENTS_MAX) {
         DocId rounded = ChainHeads.roundDown(docId); // so that it names no document
         return new WrittenDocuments(
-            listed, others, rounded.compareTo(examined.get(i - 1)) > 0 ? rounded : docId);
+            listed,
+            others,
+            rounded.compareTo(examined.get(i - 1)) > 0 ? rounded : docId,
+            hasEvicted);
       }
       if (isOutsideOnly && flow.contains(docId)) {
         continue;
@@ -103,7 +109,7 @@ public record WrittenDocuments(
         }
       }
     }
-    return new WrittenDocuments(listed, others, null);
+    return new WrittenDocuments(listed, others, null, hasEvicted);
   }
 
   private static List<Cid> ownHeads(PeerView view, List<Cid> heads) {
@@ -128,12 +134,12 @@ public record WrittenDocuments(
     out.varint(others.size());
     others.forEach(docId -> ChainCodec.write(out, docId));
     ChainCodec.write(out, next);
-    return out;
+    return out.bool(hasEvicted);
   }
 
   /** Decodes a page. Throws a {@code DefraException} if it is malformed. */
   public static WrittenDocuments decode(ByteSource in) {
     return new WrittenDocuments(
-        ChainCodec.chains(in), in.list(ChainCodec::docId), ChainCodec.end(in));
+        ChainCodec.chains(in), in.list(ChainCodec::docId), ChainCodec.end(in), in.bool());
   }
 }

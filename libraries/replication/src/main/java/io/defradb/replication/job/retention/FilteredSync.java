@@ -31,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * Fetches the documents that match a filter, evicted documents included. It asks so many keepers
  * that one of them has confirmed each document, or else all that respond. After evictions it also
  * asks the other connected keepers, because a keeper may have been restored, and fails while the
- * account has evicted documents that no reachable keeper has. Use an instance once.
+ * account has evicted documents that no reachable keeper has, or if the keepers have evicted
+ * documents, too. Use an instance once.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // every failure completes the result
 public final class FilteredSync {
@@ -50,6 +51,12 @@ public final class FilteredSync {
   private boolean hasOtherFlows;
 
   private boolean isAudited;
+
+  /** Whether the current source has evicted documents itself, so that its list may lack some. */
+  private boolean isForgetting;
+
+  /** Whether a source that has evicted nothing has listed its documents. */
+  private boolean hasWholeList;
 
   /** The greatest number of documents that a source has listed; -1 = none has listed all. */
   private long countMax = -1;
@@ -86,6 +93,7 @@ public final class FilteredSync {
   private void nextSource() {
     count = 0;
     isIncomplete = false;
+    isForgetting = false;
     if (result.isDone()) {
       return;
     }
@@ -119,6 +127,14 @@ public final class FilteredSync {
 
   /** Waits for the audit, which may connect further keepers, and then reports its findings. */
   private CompletionStage<Void> verify() {
+    if (!hasWholeList
+        && returns.database().read(it -> RetentionRecords.lacksEvicted(it, collection))) {
+      throw new DefraException(
+          ErrorCode.UNAVAILABLE,
+          "the result may be incomplete, because every reachable keeper has evicted documents of the collection, too. Only Kafka has those. The others have arrived",
+          "Count",
+          countMax);
+    }
     if (!isAudited) {
       isAudited = true;
       return returns.retention().audit(collection, needed > 0).thenRun(this::nextSource);
@@ -184,6 +200,7 @@ public final class FilteredSync {
               if (next != null && next.compareTo(from) <= 0) {
                 throw ChainCodec.fault();
               }
+              isForgetting |= page.hasEvicted();
               Runnable step = next == null ? this::endSource : () -> readOwn(source, next);
               return fetch(source, page.documents())
                   .thenComposeAsync(done -> bringBack(source, page.others()), returns.workers())
@@ -230,7 +247,8 @@ public final class FilteredSync {
   private void endSource() {
     if (!isIncomplete) {
       countMax = Math.max(countMax, count);
-      needed--;
+      hasWholeList |= !isForgetting;
+      needed -= isForgetting && hasEvicted ? 0 : 1;
     }
     nextSource();
   }
