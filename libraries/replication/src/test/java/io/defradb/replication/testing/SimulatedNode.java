@@ -281,8 +281,10 @@ public class SimulatedNode {
   public void stop() {
     running().services.close();
     network.schedule().runFor(Duration.ofMillis(20));
-    replica().database().sync();
-    kill();
+    if (isRunning()) { // a fault can have killed it meanwhile
+      replica().database().sync();
+      kill();
+    }
   }
 
   public boolean isRunning() {
