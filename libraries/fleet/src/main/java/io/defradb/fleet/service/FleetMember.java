@@ -58,7 +58,6 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   private final MemberAcknowledgements acknowledgements;
   private final StatusView view;
   private final ReportRefresh refresh;
-  private final LateCommits lateCommits;
   private final LateContacts lateContacts;
   private final HubVisits visits;
   private final AtomicBoolean isActive = new AtomicBoolean();
@@ -105,12 +104,12 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     view = new StatusView(membership, hello, rootKey, reporter, links);
     acknowledgements = new MemberAcknowledgements(membership, exchange, links);
     refresh = new ReportRefresh(membership, exchange);
-    lateCommits = new LateCommits(links.database(), membership.registry(), exchange);
     lateContacts = new LateContacts(membership, links);
     visits = new HubVisits(links.host(), flows, links.scheduler());
     updates =
         links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
     ticks = links.scheduler().periodic("Checking the fleet's connections", TICK, this::tick);
+    links.onSigners(signers -> asHub().ifPresent(state -> notifySuccessors(state, signers)));
     records.setArbiter(displacements);
     records.onChange(this::recordsChanged);
     exchange.onReportRequest(
@@ -187,6 +186,18 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     return membership.records().state().filter(FleetState::isHub);
   }
 
+  /**
+   * Asks a device for a report when commits of a revoked device with its name arrive late, usually
+   * from another hub. The device then fetches them.
+   */
+  private void notifySuccessors(FleetState state, Set<String> signers) {
+    signers.stream()
+        .flatMap(signer -> membership.registry().findSigner(signer).stream())
+        .filter(signer -> state.isRevoked(signer.peer()))
+        .flatMap(signer -> membership.registry().named(signer.name()))
+        .forEach(successor -> exchange.requestReport(successor.peer()));
+  }
+
   private void recordsChanged() {
     asHub().ifPresent(lateContacts::examine);
     hello.recheck();
@@ -243,7 +254,6 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         .ifPresent(visits::poll);
     asHub.ifPresent(acknowledgements::deliver);
     asHub.ifPresent(refresh::poll);
-    asHub.ifPresent(lateCommits::poll);
     if (!updates.isIdle()) { // a change of the schema can take minutes
       publish();
     }

@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -114,6 +115,11 @@ public final class LinkServices {
 
   public Replicators replicators() {
     return pushing.replicators;
+  }
+
+  /** Sets the listener for the signers of the commits that a hub logs. It must not block. */
+  public void onSigners(Consumer<Set<String>> listener) {
+    pushing.hubWrites.onSigners(listener);
   }
 
   /** Returns the warnings about received documents. Does not block. */

@@ -29,11 +29,13 @@ import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Finds the writes of a hub that its lost commits have displaced after a restore. A hub cannot ask
@@ -68,6 +70,7 @@ public final class HubWrites {
   private final ReturnedDeletions deletions;
   private final Warnings warnings;
   private final Task task;
+  private volatile Consumer<Set<String>> onSigners = signers -> {};
   private volatile long position;
 
   /** The stored position; -1 = none. */
@@ -105,6 +108,11 @@ public final class HubWrites {
     }
   }
 
+  /** Sets the listener for the DIDs that have signed each part of the log. It must not block. */
+  public void onSigners(Consumer<Set<String>> listener) {
+    onSigners = listener;
+  }
+
   /** Examines the new entries of a hub's log soon. Call it periodically and when the log grows. */
   public void request() {
     if (isHub.getAsBoolean()) {
@@ -115,6 +123,7 @@ public final class HubWrites {
   private Outcome run() {
     List<Received> found = new ArrayList<>();
     List<LogEntry> candidates = new ArrayList<>();
+    Set<String> signers = new LinkedHashSet<>();
     long last = position;
     int count = 0;
     try (Transaction transaction = database.begin(true);
@@ -124,12 +133,14 @@ public final class HubWrites {
           entry = entries.next()) {
         last = entry.seq();
         count++;
+        Optional.ofNullable(entry.signer()).ifPresent(signers::add);
         read(entry, transaction).ifPresent(found::add);
         if (ReplacedWrites.mayConcern(entry, self)) {
           candidates.add(entry);
         }
       }
     }
+    onSigners.accept(signers);
     found.stream().filter(Received::isReturned).forEach(this::examineReturned);
     found.forEach(this::warnOfDisplaced);
     database
