@@ -1,6 +1,7 @@
 package io.defradb.simulation.feature;
 
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.Replication;
 import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Dice;
@@ -12,6 +13,7 @@ import io.defradb.simulation.world.World;
 import io.defradb.simulation.world.Write;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -66,11 +68,16 @@ public record Fetches(World world, Dice dice) implements Feature {
         int attempts = world.ledger.writes(copy.docId()).stream().allMatch(hub::holds) ? 1 : 2;
         int patience = 10;
         while (isDue(device, copy)) {
+          Set<Cid> evicted = device.evictedCommits(copy.type(), copy.docId());
           Throwable failure =
               world
                   .await(request(device, copy.type(), copy.docId()).handle((any, it) -> it))
                   .join();
-          if (isBusy(failure) && --patience > 0) {
+          // A change that arrives after the return lets the age limit evict the document again.
+          boolean isEvictedAgain =
+              isDue(device, copy)
+                  && !evicted.containsAll(device.evictedCommits(copy.type(), copy.docId()));
+          if ((isBusy(failure) || isEvictedAgain) && --patience > 0) {
             world.run(Duration.ofSeconds(1));
           } else if (isHidden(device, copy.type(), copy.docId()) && namesTheFlow(failure)) {
             break;
