@@ -3,6 +3,7 @@ package io.defradb.simulation.judge;
 import io.defradb.db.account.Reason;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.replication.CheckReport;
+import io.defradb.replication.CheckReport.Unverified.Cause;
 import io.defradb.simulation.world.Applications;
 import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Violation;
@@ -41,7 +42,7 @@ record CheckAgreement(World world, Verdict verdict) {
   /** A device returns to its preferred hub at any time, and then closes the other connection. */
   private boolean isInterruptedBySwitch(FleetCheck.Comparison comparison) {
     return comparison.report().unverified().stream()
-            .anyMatch(it -> it.cause() == CheckReport.Unverified.Cause.FAILED)
+            .anyMatch(it -> it.cause() == Cause.FAILED || it.cause() == Cause.SILENT)
         && world
             .devices()
             .filter(device -> device.name.equals(comparison.member()))
