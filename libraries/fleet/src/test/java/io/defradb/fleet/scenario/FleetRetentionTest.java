@@ -363,6 +363,29 @@ class FleetRetentionTest {
   }
 
   @Test
+  void givenALostDocument_whenAFetchByFilterFailsForIt_thenTheOthersArrive() {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "") + "retention: [{collection: Reading, evictAfter: 2m}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    List<DocId> docIds = List.of(create(device, "released"), create(device, "lost"));
+    fleet.await("the hub has both", () -> names(fleet.hub).size() == 2);
+    var backup = fleet.hub.disk().copy();
+    docIds.forEach(it -> device.replica().update(READING, it, "{\"name\":\"changed\"}"));
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    fleet.hub.kill();
+    fleet.hub.disk().restore(backup);
+    fleet.hub.start();
+    fleet.await("it knows", () -> !device.replication().account().entries().isEmpty());
+    var release = device.replication().sync(READING, List.of(docIds.get(0).text()), null);
+    fleet.await("the request has failed", release.toCompletableFuture()::isDone);
+
+    assertThat(fetch(fleet, device, "{}")).isCompletedExceptionally();
+
+    assertThat(names(device)).containsExactly("released");
+  }
+
+  @Test
   void givenOneConfirmation_whenAHubIsDown_thenAFetchByFilterFailsOnlyIfTheOtherLacksDocuments() {
     SimulatedFleet fleet = fleet("- {collection: Reading, evictAfter: 10s, confirmations: 1}");
     SimulatedMember hubB = fleet.joinHub("hub-b");

@@ -23,8 +23,10 @@ import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -210,10 +212,29 @@ public final class FilteredSync {
         .whenComplete(this::proceed);
   }
 
-  /** Fetches a page. A document that cannot return does not keep those of later pages away. */
+  /** Fetches a page. A document that cannot return keeps no other document away. */
   private CompletionStage<Void> fetch(PeerAddresses source, List<ChainHeads> listed) {
     count += listed.size();
-    return returns.fetchListed(collection, listed, source).exceptionally(this::noteIncomplete);
+    Map<Boolean, List<ChainHeads>> byEviction =
+        returns
+            .database()
+            .read(
+                it ->
+                    listed.stream()
+                        .collect(Collectors.partitioningBy(chain -> isEvicted(it, chain))));
+    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
+    for (List<ChainHeads> part : byEviction.values()) {
+      done =
+          done.thenComposeAsync(
+                  any -> returns.fetchListed(collection, part, source), returns.workers())
+              .exceptionally(this::noteIncomplete);
+    }
+    return done;
+  }
+
+  private boolean isEvicted(Transaction transaction, ChainHeads chain) {
+    return !chain.isCollection()
+        && transaction.markers().of(collection.collectionId(), chain.docId()).eviction() != null;
   }
 
   /**
