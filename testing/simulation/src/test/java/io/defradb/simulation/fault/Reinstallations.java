@@ -10,6 +10,7 @@ import io.defradb.simulation.world.Type;
 import io.defradb.simulation.world.World;
 import io.defradb.simulation.world.Write;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Replaces a device by one with its name and an empty folder. The new device's writes must win
@@ -36,21 +37,46 @@ public record Reinstallations(World world, Dice dice) implements Feature {
   public void judge(Verdict verdict) {
     Member hub = world.hubs().findFirst().orElseThrow();
     for (Copy copy : hub.copies().values()) {
+      List<Write> all = world.ledger.below(copy.docId(), copy.heads());
+      if (all.stream().anyMatch(write -> hasLostUnseen(copy, write, all))) {
+        verdict.allowAlarm(copy.type(), copy.docId());
+      }
       List<Write> writes =
-          world.ledger.below(copy.docId(), copy.heads()).stream()
-              .filter(write -> write.values().containsKey(Type.STATE))
-              .toList();
+          all.stream().filter(write -> write.values().containsKey(Type.STATE)).toList();
       for (Write old : writes) {
         writes.stream()
-            .filter(write -> isSuccessor(write, old) && !world.ledger.follows(write, old))
+            .filter(write -> isSuccessor(write.author(), old.author()))
+            .filter(write -> !world.ledger.follows(write, old))
             .forEach(write -> check(copy, old, write, verdict));
       }
     }
   }
 
-  private static boolean isSuccessor(Write write, Write old) {
-    return old.author().name.equals(write.author().name)
-        && old.author().installed.compareTo(write.author().installed) < 0;
+  /**
+   * Returns whether a new device's value has lost against a concurrent write that the flows do not
+   * send to it. The device cannot tell that write from one of its predecessor.
+   */
+  private boolean hasLostUnseen(Copy copy, Write write, List<Write> all) {
+    return isKeyed(copy.type())
+        && copy.type().allFlows().anyMatch(flow -> !flow.isDown())
+        && world.members().anyMatch(old -> isSuccessor(write.author(), old))
+        && all.stream()
+            .filter(other -> other.author() != write.author())
+            .filter(other -> !world.ledger.follows(write, other))
+            .filter(other -> !world.ledger.follows(other, write))
+            .flatMap(other -> other.values().keySet().stream())
+            .filter(field -> !field.equals(Type.COUNT) && !field.equals(Type.LOAD))
+            .filter(write.values()::containsKey)
+            .anyMatch(
+                field -> !Objects.equals(write.values().get(field), copy.values().get(field)));
+  }
+
+  private static boolean isKeyed(Type type) {
+    return type.fields.getOrDefault(type.key, "").contains("@key");
+  }
+
+  private static boolean isSuccessor(Member member, Member old) {
+    return old.name.equals(member.name) && old.installed.compareTo(member.installed) < 0;
   }
 
   private void check(Copy copy, Write old, Write write, Verdict verdict) {
@@ -58,7 +84,7 @@ public record Reinstallations(World world, Dice dice) implements Feature {
     Member author = write.author();
     verdict.allowAlarm(copy.type(), copy.docId());
     if (!copy.isDeleted()
-        && copy.type().fields.getOrDefault(copy.type().key, "").contains("@key")
+        && isKeyed(copy.type())
         && old.values().get(Type.STATE).equals(copy.values().get(Type.STATE))
         && author.isActive()
         && author.journal().has(write.cid())
