@@ -265,11 +265,22 @@ public final class Operator {
 
   private void inviteAgain(Member hub, Member member) {
     Command last = invites.get(member);
-    if (last != null && last.hub.hasLostDataSince(last.time)) {
-      attempt(
-          "inviting " + member + " again",
-          () -> start(member, hub, invite(hub, member.name, member.isHub, member.site())));
+    if (last == null || !last.hub.hasLostDataSince(last.time)) {
+      return;
     }
+    boolean isInvited =
+        attempt(
+            "inviting " + member + " again",
+            () -> start(member, hub, invite(hub, member.name, member.isHub, member.site())));
+    // A listed hub gets no second token. It is replaced if its backup is older than its join.
+    if (!isInvited && member.isHub && !hasDescription(member) && revoke(hub, member, true)) {
+      member.destroy();
+      replaceHub(hub, member);
+    }
+  }
+
+  private static boolean hasDescription(Member member) {
+    return member.fleet().status().filter(status -> status.description() > 0).isPresent();
   }
 
   /** Runs a command, and returns false if the node has rejected it. */
