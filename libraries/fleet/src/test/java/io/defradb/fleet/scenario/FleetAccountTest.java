@@ -110,6 +110,23 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenAWithheldEdit_whenItsFlowIsReversedAndTheHubMovesTheDocumentBack_thenItStaysWithheld() {
+    DocId docId = create(north, "Reading", "{'site':'north','value':1}");
+    update(north, "Reading", docId, "{'site':'south'}");
+    settle();
+    update(north, "Reading", docId, "{'value':2}");
+    awaitEntries("left_filter Reading 1");
+
+    offline(
+        () -> {
+          SimulatedFleet.apply(hub, YAML.replace(READING_FLOW, READING_FLOW.replace("up", "down")));
+          update(hub, "Reading", docId, "{'site':'north'}");
+        });
+
+    awaitEntries("no_flow Reading 1");
+  }
+
+  @Test
   void givenMoreWithheldDocumentsThanAreNamed_whenSomeAreCorrected_thenTheCountStaysExact() {
     List<DocId> strays =
         IntStream.range(0, 300)

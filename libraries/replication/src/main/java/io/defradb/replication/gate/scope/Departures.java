@@ -49,6 +49,26 @@ final class Departures {
     return departure;
   }
 
+  /**
+   * Returns whether the history proves that a document was outside a filter from before the entry
+   * {@code fromSeq} until the entry {@code toSeq}.
+   */
+  static boolean wasOutside(
+      PastDocument document, DocumentFilter.Test test, long fromSeq, long toSeq) {
+    boolean matches = test.predicate().test(document::value);
+    while (document.lastChangeOfReadFields() > toSeq) {
+      if (document.countUndone() > BLOCKS_MAX
+          || !document.rewindBefore(document.lastChangeOfReadFields())) {
+        return false;
+      }
+      matches = test.predicate().test(document::value);
+    }
+    return !matches
+        && search(document, test, new Result(0, 0)) < fromSeq
+        && !document.isCut()
+        && document.countUndone() <= BLOCKS_MAX;
+  }
+
   private static long search(PastDocument document, DocumentFilter.Test test, Result known) {
     long departure = 0;
     while (!test.predicate().test(document::value)) {

@@ -49,6 +49,15 @@ record FilteredScope(
   }
 
   @Override
+  public boolean wasShared(DocId docId, long seq, long endSeq) {
+    return Scope.super.wasShared(docId, seq, endSeq)
+        && find(docId)
+            .map(document -> new PastDocument(transaction, collection, document))
+            .filter(document -> Departures.wasOutside(document, test, seq, endSeq))
+            .isEmpty();
+  }
+
+  @Override
   public List<Cid> sharedHeads(DocId docId, List<Cid> heads) {
     long last = lastSharedSeq(docId);
     if (last == 0) {

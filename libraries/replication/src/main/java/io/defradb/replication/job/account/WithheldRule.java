@@ -154,10 +154,9 @@ final class WithheldRule {
             .anyMatch(
                 mark ->
                     seq <= mark.getValue()
-                        && seq
-                            <= scopes
-                                .matching(transaction, collection, mark.getKey())
-                                .lastSharedSeq(docId));
+                        && scopes
+                            .matching(transaction, collection, mark.getKey())
+                            .wasShared(docId, seq, mark.getValue()));
   }
 
   /** Returns whether this node has created a document, and has sent nothing of it. */
