@@ -42,6 +42,8 @@ public final class EvictionAudit {
   private static final Logger LOG = Loggers.get("db");
   private static final int EXAMINED_MAX = 65_536;
 
+  private static final DocId FIRST = DocumentKey.docId(new UUID(0, 0));
+
   private final Database database;
   private final CollectionVersion collection;
   private final List<String> keepers;
@@ -50,7 +52,7 @@ public final class EvictionAudit {
   private final long readableSince;
   private final long movedAt;
   private final List<DocId> samples = new ArrayList<>();
-  private @Nullable DocId next = DocumentKey.docId(new UUID(0, 0));
+  private @Nullable DocId next = FIRST;
   private long markers;
   private long missing;
   private long unconfirmed;
@@ -99,6 +101,21 @@ public final class EvictionAudit {
     return new RetentionRecords(transaction, collection).get(Figure.MISSING_DOCUMENTS) > 0
         ? findings(transaction, collection)
         : List.of();
+  }
+
+  /** Returns whether a marker names a document that is with the hubs of a former group. */
+  public static boolean hasLeftDocuments(Transaction transaction, CollectionVersion collection) {
+    if (new RetentionRecords(transaction, collection).get(Figure.LEFT_DOCUMENTS) == 0) {
+      return false;
+    }
+    try (Cursor stored = transaction.markers().evictions(collection.collectionId(), FIRST, null)) {
+      while (stored.next()) {
+        if (Eviction.decode(stored.value()).custody() == Custody.LEFT) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   public String collectionId() {
@@ -195,6 +212,8 @@ public final class EvictionAudit {
           document.put(marker.with(custody));
           if (custody == Custody.LOST || marker.isLost()) {
             (marker.isLost() ? found : lost).add(claim.docId());
+          } else if (custody == Custody.LEFT) {
+            new RetentionRecords(transaction, collection).add(Figure.LEFT_DOCUMENTS, 1);
           }
         }
       }

@@ -482,6 +482,8 @@ class FleetRetentionTest {
     fleet.await("the check has ended", check::isDone);
     assertThat(check.join().result()).isEqualTo(FleetCheck.Result.EQUAL);
 
+    assertThatThrownBy(fetch(fleet, device, "{}")::join).hasMessageContaining("former group");
+
     DocId lost = create(device, "afterwards");
     fleet.await("it has evicted", () -> names(device).isEmpty());
     hubB.kill();

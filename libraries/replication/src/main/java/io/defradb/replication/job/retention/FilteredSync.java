@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * that one of them has confirmed each document, or else all that respond. After evictions it also
  * asks the other connected keepers, because a keeper may have been restored, and fails while the
  * account has evicted documents that no reachable keeper has, or if the keepers have evicted
- * documents, too. Use an instance once.
+ * documents, too, or if some are with a former group. Use an instance once.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // every failure completes the result
 public final class FilteredSync {
@@ -147,6 +147,13 @@ public final class FilteredSync {
           ErrorCode.UNAVAILABLE,
           "the result may be incomplete, because no reachable keeper has some evicted documents. The others have arrived. To fetch without this error, acknowledge the entry in the status: "
               + String.join(" ", losses));
+    }
+    if (returns.database().read(it -> EvictionAudit.hasLeftDocuments(it, collection))) {
+      throw new DefraException(
+          ErrorCode.UNAVAILABLE,
+          "the result may be incomplete, because some evicted documents are with the hubs of this node's former group. Query them there. The others have arrived",
+          "Count",
+          countMax);
     }
     result.complete(countMax);
     return CompletableFuture.completedFuture(null);
