@@ -35,6 +35,9 @@ final class SummarizedCommits implements OfferedCommits {
   private final @Nullable DocumentRecord before;
   private final DocumentRecord after;
 
+  /** Whether its commits, with all of their blocks, determine the values of the summary. */
+  private final boolean hasAllValues;
+
   /** Whether the summary consists of its signed commits alone. */
   private final boolean isProven;
 
@@ -92,9 +95,8 @@ final class SummarizedCommits implements OfferedCommits {
     this.before = before;
     this.after = after;
     this.isContinued = isContinued;
-    this.isProven =
+    this.hasAllValues =
         counters.isEmpty()
-            && !namesBlocks
             && !commits.isEmpty()
             && commits.stream()
                 .flatMap(commit -> commit.block().links().stream())
@@ -102,6 +104,7 @@ final class SummarizedCommits implements OfferedCommits {
                     link ->
                         context.source().raw(link.cid()) != null
                             || context.source().isApplied(link.cid()));
+    this.isProven = hasAllValues && !namesBlocks;
     var update = new Delta.Composite(docId, 1, collection.versionId(), Delta.Composite.ACTIVE);
     this.statement =
         new Statement(collection, new Block(update, List.of(), List.of(), null, null), counters);
@@ -118,8 +121,7 @@ final class SummarizedCommits implements OfferedCommits {
           refusals.add(new MergeOutcome.Refusal(commit.cid(), docId, commit.signer()));
         }
       }
-      if ((commits.isEmpty() || !statement.counters.isEmpty())
-          && !admission.isAuthorized(statement)) {
+      if (!hasAllValues && !admission.isAuthorized(statement)) {
         refusals.add(new MergeOutcome.Refusal(head, docId, null));
       }
     }
