@@ -19,10 +19,13 @@ import java.util.concurrent.CompletionStage;
  */
 public record MissedDepartures(DocumentReturns returns, CollectionVersion collection) {
 
-  /** Updates the stored ones among some documents from the first keeper. Reads the store. */
+  /**
+   * Updates the stored ones among some documents from a connected keeper. Without one, the check of
+   * the next connection does that. Reads the store.
+   */
   public CompletionStage<Void> fetch(List<DocId> docIds) {
     List<PeerAddresses> keepers = returns.keepers(collection);
-    return keepers.isEmpty()
+    return keepers.isEmpty() || !returns.host().isConnected(keepers.get(0).id())
         ? CompletableFuture.completedFuture(null)
         : fetch(docIds, keepers.get(0));
   }

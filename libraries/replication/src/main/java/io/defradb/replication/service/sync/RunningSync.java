@@ -124,13 +124,12 @@ public final class RunningSync implements Sync {
             .database()
             .read(transaction -> transaction.catalog().requireByName(collection));
     DocumentReturns returns = services.links().returns();
-    List<DocId> requested = returns.absent(version, documents);
     CompletionStage<List<DocId>> fetched =
         returns
             .bringBackOwn(version, documents)
             .thenComposeAsync(
                 left ->
-                    new MissedDepartures(returns, version).fetch(requested).thenApply(done -> left),
+                    new MissedDepartures(returns, version).fetch(documents).thenApply(done -> left),
                 returns.workers());
     List<DocId> absent = await(fetched.toCompletableFuture(), timeout);
     if (!absent.isEmpty()) {
