@@ -120,7 +120,9 @@ final class PrunedBlocks {
       endReturn(collection, selected.markers(), eviction);
     } else if (commits > 0) {
       selected.markers().put(eviction.withParts(stages));
-      account.add(Reason.PARTLY_RETURNED, collection.name(), List.of(selected.markers().docId()));
+      if (eviction.state() != Eviction.State.RETURNING_IN_PARTS) {
+        account.add(Reason.PARTLY_RETURNED, collection.name(), List.of(selected.markers().docId()));
+      }
     }
   }
 
@@ -128,7 +130,7 @@ final class PrunedBlocks {
   void endReturn(CollectionVersion collection, DocumentMarkers document, Eviction marker) {
     document.delete(MarkerIndex.EVICTION);
     if (marker.state() == Eviction.State.RETURNING_IN_PARTS) {
-      account.resolve(Reason.PARTLY_RETURNED, collection.name(), List.of(document.docId()));
+      account.subtract(Reason.PARTLY_RETURNED, collection.name(), List.of(document.docId()));
     }
     if (marker.isLost()) {
       account.subtract(Reason.KEEPER_LOST, collection.name(), List.of(document.docId()));

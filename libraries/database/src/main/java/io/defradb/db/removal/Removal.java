@@ -3,6 +3,8 @@ package io.defradb.db.removal;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnloggedRights;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.HeadList;
@@ -144,6 +146,8 @@ public final class Removal {
         DocumentMarkers markers = target.markers().of(collectionId, docId);
         removeState(collection, markers);
         markers.delete(MarkerIndex.EVICTION);
+        new AccountStore(transaction)
+            .resolve(Reason.PARTLY_RETURNED, collection.name(), List.of(docId));
       }
       append(LogEntry.Kind.ERASURE, docId, collection.versionId());
     }

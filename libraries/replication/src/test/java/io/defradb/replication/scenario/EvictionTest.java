@@ -83,8 +83,7 @@ class EvictionTest extends RetentionNodes {
         .matches(stock -> stock.get("amount").asInt() == 2);
   }
 
-  @Test
-  void givenAReturnThatIsInterrupted_thenTheAccountNamesTheDocumentUntilItIsComplete() {
+  private DocId returnPartly() {
     DocId docId = create(edge, "meter");
     increment(edge, docId, 5);
     edge.retention().set(READING, evictAfter(1, hub));
@@ -101,6 +100,21 @@ class EvictionTest extends RetentionNodes {
       transaction.merger().merge(collection, head, blocks, 3, AcceptedHistory.RECOVERED);
       transaction.commit();
     }
+    return docId;
+  }
+
+  @Test
+  void givenAReturnThatIsInterrupted_whenTheDocumentIsErased_thenTheAccountIsEmpty() {
+    DocId docId = returnPartly();
+
+    edge.erasures().order(READING, List.of(docId.text()), Principal.ANONYMOUS, true);
+
+    assertThat(edge.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenAReturnThatIsInterrupted_thenTheAccountNamesTheDocumentUntilItIsComplete() {
+    DocId docId = returnPartly();
 
     assertThat(total(edge)).isEqualTo(2);
     assertThat(edge.replication().account().entries())
