@@ -150,11 +150,11 @@ class DefraSinkTaskTest {
     task.put(List.of());
     task.put(List.of());
     task.put(LongStream.range(42, 52).mapToObj(DefraSinkTaskTest::tombstone).toList());
-    requestedPaths.clear();
     answer("/api/v0/ingest", 410, "{\"error\":\"another feed\",\"code\":\"FEED_GONE\"}");
     await()
         .until(
             () -> {
+              requestedPaths.clear(); // a batch that was still accepted can end the first pause
               task.put(List.of());
               return requestedPaths.contains("offset orders-0 42");
             });
