@@ -95,7 +95,7 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
           confirmation.check(prepared.plan().strandings());
           Plan plan = withRepairs(prepared.plan());
           if (!plan.equals(prepared.plan())) {
-            member.follower.repeat();
+            repair(prepared.plan().steps().isEmpty());
           }
           if (!prepared.plan().steps().isEmpty()) {
             member.follower.apply(
@@ -105,6 +105,18 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
           member.activate();
           return plan;
         });
+  }
+
+  /** Has the description applied again. A new description does that, and may remove an obstacle. */
+  private void repair(boolean isUnchanged) {
+    member.follower.repeat();
+    if (isUnchanged) {
+      member.follower.follow();
+      String error = member.follower.progress().error();
+      if (!error.isEmpty()) {
+        throw new DefraException(ErrorCode.UNAVAILABLE, "cannot repair this hub: " + error);
+      }
+    }
   }
 
   private static DefraException changed() {
