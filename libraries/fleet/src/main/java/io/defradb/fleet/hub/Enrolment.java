@@ -311,7 +311,14 @@ public final class Enrolment {
   public synchronized void revoke(Member member, boolean keepsCommits) {
     requireRevocable(member, keepsCommits);
     FleetState state = records.require();
-    var revocation = new Revocation(member.peer(), member.did(), keepsCommits, clock.instant());
+    Instant time =
+        state
+            .revocations()
+            .records()
+            .find(member.peer())
+            .map(known -> known.value().time())
+            .orElseGet(clock::instant);
+    var revocation = new Revocation(member.peer(), member.did(), keepsCommits, time);
     // A hub's revocation has no effect until the charter changes, so a crash in between is
     // harmless.
     SignedRecord record =

@@ -18,7 +18,8 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,19 +33,25 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class LateContacts implements AutoCloseable {
   private static final String CAUSE = "after_revocation";
 
-  /** The time in which a revocation ordinarily reaches the other hubs. */
-  private static final Duration SPREAD_TIME = Duration.ofSeconds(5);
+  /** The time in which a revocation reaches the other hubs, plus the difference of their clocks. */
+  private static final Duration SPREAD_TIME = Duration.ofMinutes(1);
 
   private final Membership membership;
   private final LinkServices links;
+  private final Instant started;
   private final Task task;
   private final Map<PeerId, Period> unrecorded = new ConcurrentSkipListMap<>();
 
-  private record Period(Instant from, Instant until) {}
+  private record Period(Instant from, Instant until) {
+    boolean includes(LogEntry entry) {
+      return entry.time().isAfter(from);
+    }
+  }
 
   LateContacts(Membership membership, LinkServices links) {
     this.membership = membership;
     this.links = links;
+    this.started = membership.clock().instant().truncatedTo(ChronoUnit.SECONDS); // like contacts
     this.task =
         links
             .scheduler()
@@ -62,15 +69,20 @@ final class LateContacts implements AutoCloseable {
       if (revoked != null
           && state.isRevoked(peer)
           && membership.registry().history(peer).map(MemberHistory::lateContact).isEmpty()) {
-        Instant from = revoked.plus(SPREAD_TIME);
         lastContact(state, peer)
-            .filter(from::isBefore)
-            .ifPresent(until -> unrecorded.putIfAbsent(peer, new Period(from, until)));
+            .filter(contact -> isLate(contact, revoked))
+            .ifPresent(until -> unrecorded.putIfAbsent(peer, new Period(revoked, until)));
       }
     }
     if (!unrecorded.isEmpty()) {
       task.request();
     }
+  }
+
+  /** A hub that has started after the revocation needs no time to learn of it. */
+  private boolean isLate(Instant contact, Instant revoked) {
+    return contact.isAfter(revoked.plus(SPREAD_TIME))
+        || (started.isAfter(revoked) && !contact.isBefore(started));
   }
 
   private Optional<Instant> lastContact(FleetState state, PeerId peer) {
@@ -80,41 +92,53 @@ final class LateContacts implements AutoCloseable {
   }
 
   private Outcome record() {
-    unrecorded.forEach(
-        (peer, period) -> {
-          MemberHistory history =
-              membership.registry().history(peer).orElse(MemberHistory.of(peer, ""));
-          warnOfWrites(history, period.from);
-          membership.registry().mergeHistories(List.of(history.withLateContact(period.until)));
-          unrecorded.remove(peer);
-        });
+    Map<PeerId, Period> periods = Map.copyOf(unrecorded);
+    if (!periods.isEmpty()) {
+      warnOfWrites(periods);
+      membership
+          .registry()
+          .mergeHistories(
+              periods.entrySet().stream()
+                  .sorted(Map.Entry.comparingByKey())
+                  .map(it -> history(it.getKey()).withLateContact(it.getValue().until))
+                  .toList());
+      unrecorded.keySet().removeAll(periods.keySet());
+    }
     return Outcome.DONE;
   }
 
-  private void warnOfWrites(MemberHistory member, Instant from) {
-    var origin = new Origin.Remote(member.peer().toString());
-    String detail =
-        "a member has delivered changes after its revocation, of which this hub did not know yet."
-            + " They stay, so review the documents. Member: "
-            + member.name();
+  private MemberHistory history(PeerId peer) {
+    return membership.registry().history(peer).orElse(MemberHistory.of(peer, ""));
+  }
+
+  /** Reads the log once for all members. */
+  private void warnOfWrites(Map<PeerId, Period> periods) {
+    Map<Origin, PeerId> senders = new HashMap<>();
+    periods.keySet().forEach(peer -> senders.put(new Origin.Remote(peer.toString()), peer));
     try (Transaction transaction = links.database().begin(true);
         LogReader.Entries entries = transaction.log().after(0)) {
       entries.stream()
-          .filter(it -> it.kind() == LogEntry.Kind.DOCUMENT && it.origin().equals(origin))
-          .filter(it -> it.time().isAfter(from))
+          .filter(it -> it.kind() == LogEntry.Kind.DOCUMENT)
           .forEach(
               entry ->
-                  transaction
-                      .catalog()
-                      .activeById(LoggedCollection.id(transaction, entry))
-                      .ifPresent(
-                          collection ->
-                              links.warn(
-                                  CAUSE,
-                                  collection.name(),
-                                  Objects.requireNonNull(entry.docId()),
-                                  detail)));
+                  Optional.ofNullable(senders.get(entry.origin()))
+                      .filter(peer -> Objects.requireNonNull(periods.get(peer)).includes(entry))
+                      .ifPresent(peer -> warn(transaction, entry, peer)));
     }
+  }
+
+  private void warn(Transaction transaction, LogEntry entry, PeerId peer) {
+    String detail =
+        "a member has delivered changes after its revocation, of which this hub did not know yet."
+            + " They stay, so review the documents. Member: "
+            + history(peer).name();
+    transaction
+        .catalog()
+        .activeById(LoggedCollection.id(transaction, entry))
+        .ifPresent(
+            collection ->
+                links.warn(
+                    CAUSE, collection.name(), Objects.requireNonNull(entry.docId()), detail));
   }
 
   @Override

@@ -224,6 +224,9 @@ class FleetRevocationsTest {
       String then) {
     var lost = new LostRevocation();
     lost.otherHub.kill();
+    if (then.equals("restarted")) {
+      lost.fleet.run(Duration.ofMinutes(1));
+    }
     lost.hub.start();
     lost.device.start();
     DocId forged = write(lost.device, "forged");
@@ -253,6 +256,23 @@ class FleetRevocationsTest {
     lost.hub.start();
     lost.fleet.run(Duration.ofMinutes(1));
     assertThat(lost.hub.replication().warnings()).isEmpty();
+  }
+
+  @Test
+  void givenHubsWhoseClocksDiffer_whenAConnectedDeviceIsRevoked_thenNoLateAccessIsReported() {
+    var fleet =
+        new SimulatedFleet(
+            1, YAML.replace("  - name: hub-a\n", "  - name: hub-a\n  - name: hub-b\n"));
+    SimulatedMember slowHub = fleet.joinHub("hub-b");
+    fleet.join("device", "device", Map.of());
+    fleet.run(Duration.ofMinutes(1));
+    fleet.hub.setClockOffset(Duration.ofSeconds(30));
+
+    slowHub.fleet().revoke("device", false, Confirmation.GIVEN);
+    fleet.awaitState(fleet.hub, "device", State.REVOKED);
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(SimulatedFleet.find(fleet.hub, "device").orElseThrow().findings()).isEmpty();
   }
 
   @Test
