@@ -37,7 +37,7 @@ public record Fetches(World world, Dice dice) implements Feature {
 
   private CompletionStage<?> request(Member device, Type type, DocId docId) {
     Replication replication = device.node.replication();
-    if (dice.oneIn(2) || isUnlisted(device, type, docId) || isHidden(device, type, docId)) {
+    if (dice.oneIn(2) || isUnlisted(device, type, docId)) {
       world.trace.note("%s requests %s %s", device, type, Ledger.brief(docId));
       return replication.sync(type.name, List.of(docId.text()), TIMEOUT);
     }
@@ -77,9 +77,12 @@ public record Fetches(World world, Dice dice) implements Feature {
           boolean isEvictedAgain =
               isDue(device, copy)
                   && !evicted.containsAll(device.evictedCommits(copy.type(), copy.docId()));
-          if ((isBusy(failure) || isEvictedAgain) && --patience > 0) {
+          boolean isHidden = isHidden(device, copy.type(), copy.docId());
+          // A request by filter names only its first cause, which can be another, lost document.
+          boolean isMasked = isHidden && namesAnotherLoss(failure, copy.docId());
+          if ((isBusy(failure) || isEvictedAgain || isMasked) && --patience > 0) {
             world.run(Duration.ofSeconds(1));
-          } else if (isHidden(device, copy.type(), copy.docId()) && namesTheFlow(failure)) {
+          } else if (isHidden && namesTheFlow(failure)) {
             break;
           } else if (--attempts == 0 && isDue(device, copy)) {
             throw new Violation(
@@ -116,6 +119,12 @@ public record Fetches(World world, Dice dice) implements Feature {
 
   private static boolean namesTheFlow(@Nullable Throwable failure) {
     return failure != null && failure.getMessage().contains("a flow sends the document down");
+  }
+
+  private static boolean namesAnotherLoss(@Nullable Throwable failure, DocId docId) {
+    return failure != null
+        && failure.getMessage().contains("its last state is lost")
+        && !failure.getMessage().contains(docId.text());
   }
 
   private static boolean isBusy(@Nullable Throwable failure) {
