@@ -9,6 +9,7 @@ import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Violation;
 import io.defradb.simulation.world.World;
 import io.defradb.simulation.world.Write;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,32 +23,37 @@ record CheckAgreement(World world, Verdict verdict) {
   private static final String RULE = "fleet check disagrees with the judge";
 
   void require() {
-    Member hub = world.hubs().findFirst().orElseThrow();
-    var request = new FleetCheck.Request(List.of(), Map.of(), List.of(), false, 100);
-    FleetCheck check = world.await(hub.fleet().check(request)).join();
-    world.trace.remark("fleet check at %s finds %s", hub, check.result());
+    FleetCheck first = check();
+    FleetCheck check = isInterrupted(first) ? checkLater() : first;
     List<String> absent = new ArrayList<>(world.setup.hubs);
     world.hubs().forEach(it -> absent.remove(it.name));
     if (!check.absentHubs().equals(absent)) {
       throw new Violation(RULE, "it names " + check.absentHubs() + " as absent, and not " + absent);
     }
-    check.comparisons().stream()
-        .filter(it -> !isInterruptedBySwitch(it))
-        .forEach(this::requireJustified);
+    check.comparisons().forEach(this::requireJustified);
     verdict.missing().stream()
         .filter(write -> isWithinFlow(write) && !isReleased(write))
         .forEach(write -> requireReported(write, check));
   }
 
+  private FleetCheck check() {
+    Member hub = world.hubs().findFirst().orElseThrow();
+    var request = new FleetCheck.Request(List.of(), Map.of(), List.of(), false, 100);
+    FleetCheck check = world.await(hub.fleet().check(request)).join();
+    world.trace.remark("fleet check at %s finds %s", hub, check.result());
+    return check;
+  }
+
+  private FleetCheck checkLater() {
+    world.run(Duration.ofSeconds(10));
+    return check();
+  }
+
   /** A device returns to its preferred hub at any time, and then closes the other connection. */
-  private boolean isInterruptedBySwitch(FleetCheck.Comparison comparison) {
-    return comparison.report().unverified().stream()
-            .anyMatch(it -> it.cause() == Cause.FAILED || it.cause() == Cause.SILENT)
-        && world
-            .devices()
-            .filter(device -> device.name.equals(comparison.member()))
-            .flatMap(device -> world.operator.row(device, device).stream())
-            .anyMatch(own -> !own.hub().isEmpty() && !own.hub().equals(comparison.hub()));
+  private static boolean isInterrupted(FleetCheck check) {
+    return check.comparisons().stream()
+        .flatMap(it -> it.report().unverified().stream())
+        .anyMatch(it -> it.cause() == Cause.FAILED || it.cause() == Cause.SILENT);
   }
 
   private void requireJustified(FleetCheck.Comparison comparison) {
