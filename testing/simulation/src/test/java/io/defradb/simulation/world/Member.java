@@ -197,14 +197,14 @@ public final class Member {
     }
     copies = null;
     for (LogEntry entry : node.replica().log(journal.position())) {
-      boolean isRepeated = !journal.add(entry);
-      if (isRepeated && mayBeginAgain(entry)) {
-        begunAgain.add(entry.docId());
-      } else if (isRepeated
+      if (!journal.add(entry)
           && !revealsFields(entry)
           && !setsTotal(entry)
           && !mayBeUnrecognized(entry)) {
-        throw new Violation("a feed repeats an event", this + " logs " + entry);
+        if (!mayBeginAgain(entry)) {
+          throw new Violation("a feed repeats an event", this + " logs " + entry);
+        }
+        begunAgain.add(entry.docId());
       }
       if (entry.kind().isDocumentCommit()) {
         world.ledger.addCommit(entry.docId(), entry.cid(), entry.heads(), world.now());
@@ -238,11 +238,13 @@ public final class Member {
    */
   private boolean setsTotal(LogEntry entry) {
     try (Transaction transaction = node.replica().database().begin(true)) {
+      Set<String> changed = changedFields(transaction, entry).orElse(Set.of());
       return entry.signer() == null
           && transaction.commits().isCut(entry.docId())
           && world.setup.types.stream()
               .anyMatch(type -> entry.fields().stream().allMatch(type::isIntCounter))
-          && !changedFields(transaction, entry).orElse(Set.of()).isEmpty();
+          && !changed.isEmpty()
+          && Set.of(Type.COUNT, Type.LOAD).containsAll(changed);
     }
   }
 
