@@ -28,6 +28,8 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
         checkUndelivered(write);
       } else if (meetsDelete(write) || mayLookLost(write)) {
         verdict.allowAlarm(write.type(), write.docId());
+      } else if (mayLookRepeated(write) || mayLookEqual(write)) {
+        verdict.allowDeletionAlarm(write);
       }
     }
   }
@@ -160,9 +162,7 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
    */
   private boolean mayLookLost(Write write) {
     return world.ledger.wasErased(write.docId())
-        || world.active().anyMatch(member -> member.hasBegunAgain(write.docId()))
-        || mayLookRepeated(write)
-        || mayLookEqual(write);
+        || world.active().anyMatch(member -> member.hasBegunAgain(write.docId()));
   }
 
   /**
@@ -185,19 +185,16 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
   }
 
   /**
-   * Returns whether a restore has taken a deletion from the author of a write that follows a
-   * restart. The author cannot tell that from a restore at the restart, and an equal write after
-   * it.
+   * Returns whether a restore has taken a deletion from the author of a write, and the write repeats
+   * an earlier one. A write looks like that, too, if the restored copy has it from the time between
+   * a start and the first contact.
    */
   private boolean mayLookRepeated(Write write) {
     Member author = write.author();
-    return author.wasRestartedUntil(write.time())
-        && world.ledger.writes(write.docId()).stream()
-            .anyMatch(
-                other ->
-                    other.kind() == Write.Kind.DELETE
-                        && author.wasRestoredSince(other.time())
-                        && author.hasLost(other.time()));
+    return world.ledger.writes(write.docId()).stream()
+        .filter(it -> it.kind() == Write.Kind.DELETE)
+        .filter(it -> author.wasRestoredSince(it.time()) && author.hasLost(it.time()))
+        .anyMatch(it -> it.number() < write.number() || author.wasCopiedBeforeContact(write.time()));
   }
 
   /** Returns whether a node has deleted the document without knowing of the write. */

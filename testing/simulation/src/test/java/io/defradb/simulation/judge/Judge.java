@@ -28,7 +28,7 @@ public final class Judge {
   /** Throws if a rule is broken that holds at every moment. */
   public void observe() {
     world.running().forEach(new Values(world)::check);
-
+    world.running().forEach(Member::observeContact);
     watch.check();
   }
 

@@ -110,7 +110,7 @@ public record Statuses(World world) {
         verdict.fail("a write stays pending", "%s", describe(member));
       }
       for (AccountEntry entry : account.entries()) {
-        if (!verdict.isAlarmAllowed(entry) && !isGivenUp(entry)) {
+        if (!verdict.isAlarmAllowed(member, entry) && !isGivenUp(entry)) {
           verdict.fail("an alarm is false", "%s has %s", member, entry);
         }
       }

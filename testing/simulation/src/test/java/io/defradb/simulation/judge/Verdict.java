@@ -1,6 +1,7 @@
 package io.defradb.simulation.judge;
 
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Type;
@@ -15,9 +16,12 @@ import java.util.Set;
 
 /** Collects what is wrong with a world whose faults have ended. */
 public final class Verdict {
+  private static final Set<String> DELETIONS =
+      Set.of(Reason.DELETED_ID.label(), Reason.DELETED_DOCUMENT.label());
+
   private final List<Violation> violations = new ArrayList<>();
   private final Map<String, Set<String>> troubled = new HashMap<>();
-
+  private final List<Write> seeminglyDeleted = new ArrayList<>();
   private final Set<Member> blocked = new HashSet<>();
   private final List<Write> missing = new ArrayList<>();
 
@@ -31,8 +35,18 @@ public final class Verdict {
     troubled.computeIfAbsent(type.name, any -> new HashSet<>()).add(docId.text());
   }
 
-  boolean isAlarmAllowed(AccountEntry entry) {
-    Set<String> docIds = troubled.getOrDefault(entry.collection(), Set.of());
+  /** Notes that the author of a write may report that a deletion has hidden it. */
+  void allowDeletionAlarm(Write write) {
+    seeminglyDeleted.add(write);
+  }
+
+  boolean isAlarmAllowed(Member member, AccountEntry entry) {
+    Set<String> docIds = new HashSet<>(troubled.getOrDefault(entry.collection(), Set.of()));
+    if (DELETIONS.contains(entry.reason())) {
+      seeminglyDeleted.stream()
+          .filter(it -> it.author() == member && it.type().name.equals(entry.collection()))
+          .forEach(it -> docIds.add(it.docId().text()));
+    }
     return entry.count() <= docIds.size() && docIds.containsAll(entry.samples());
   }
 

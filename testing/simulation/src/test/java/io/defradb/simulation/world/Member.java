@@ -8,6 +8,7 @@ import io.defradb.db.marker.HistoryCut;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One installation of a hub or device, with what the judge knows about its past. */
 public final class Member {
+  /** The time that a started node gets to ask a connected target for its lost commits. */
+  private static final Duration CONTACT = Duration.ofSeconds(5);
+
   /** Its name in the fleet, which a later installation can have again. */
   public final String name;
 
@@ -38,7 +42,12 @@ public final class Member {
   private final Set<Cid> everApplied = new HashSet<>();
   private final Set<DocId> everStored = new HashSet<>();
   private final Set<DocId> begunAgain = new HashSet<>();
-  private @Nullable Duration firstRestart;
+
+  /** The first start since the last contact with a target; {@code null} after a contact. */
+  private @Nullable Duration aloneSince;
+
+  private @Nullable Duration connectedSince;
+  private final List<Backup> restored = new ArrayList<>();
   private final Map<Cid, String> unsignedSenders = new HashMap<>();
   private Journal journal = new Journal();
   private @Nullable Map<DocId, Copy> copies;
@@ -59,8 +68,12 @@ public final class Member {
    */
   public record Revocation(Duration time, boolean keepsCommits, boolean hadBacklog) {}
 
-  /** A copy of a member's disk. */
-  public record Backup(SimulatedDisk.Copy disk, Journal journal, Duration time) {}
+  /**
+   * A copy of a member's disk.
+   *
+   * @param aloneSince the start after which the member had not yet reached a target, if any
+   */
+  public record Backup(SimulatedDisk.Copy disk, Journal journal, Duration time, @Nullable Duration aloneSince) {}
 
   /** A period whose writes the disk has lost. */
   private record Loss(Duration from, Duration to) {}
@@ -113,8 +126,9 @@ public final class Member {
     }
     node.disk().setFull(false);
     node.start();
-    if (firstRestart == null && journal.position() > 0) {
-      firstRestart = world.now();
+    connectedSince = null;
+    if (aloneSince == null && journal.position() > 0) {
+      aloneSince = world.now();
     }
     if (isJournalAhead) {
       journal = journal.upTo(node.feed().info().newestSeq());
@@ -141,7 +155,7 @@ public final class Member {
 
   public Backup backUp() {
     follow();
-    return new Backup(node.disk().copy(), journal.upTo(Long.MAX_VALUE), world.now());
+    return new Backup(node.disk().copy(), journal.upTo(Long.MAX_VALUE), world.now(), aloneSince);
   }
 
   /** Kills the node, and replaces its disk with a backup. */
@@ -149,6 +163,8 @@ public final class Member {
     kill();
     node.disk().restore(backup.disk);
     lastRestore = world.now();
+    restored.add(backup);
+    aloneSince = backup.aloneSince;
     rollBack(backup.journal.upTo(Long.MAX_VALUE), backup.time);
   }
 
@@ -169,9 +185,24 @@ public final class Member {
     return lastRestore.compareTo(time) >= 0;
   }
 
-  /** Returns whether it has started with an existing store at or before a time. */
-  public boolean wasRestartedUntil(Duration time) {
-    return firstRestart != null && firstRestart.compareTo(time) <= 0;
+  /** Notes the first contact after a start, once a connection with a target has lasted a while. */
+  public void observeContact() {
+    if (aloneSince == null
+        || node.replication().status().stream()
+            .noneMatch(it -> node.host().isConnected(PeerId.parse(it.peerId())))) {
+      connectedSince = null;
+    } else if (connectedSince == null) {
+      connectedSince = world.now();
+    } else if (world.now().minus(connectedSince).compareTo(CONTACT) >= 0) {
+      aloneSince = null;
+    }
+  }
+
+  /** Returns whether a restored copy was made after a time, and both precede a first contact. */
+  public boolean wasCopiedBeforeContact(Duration time) {
+    return restored.stream()
+        .filter(it -> it.time.compareTo(time) >= 0)
+        .anyMatch(it -> it.aloneSince != null && it.aloneSince.compareTo(time) <= 0);
   }
 
   /** Returns whether it has given up the marker of a lost document, and applied an older state. */
