@@ -7,6 +7,7 @@ import io.defradb.document.DocId;
 import io.defradb.simulation.judge.Verdict;
 import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Dice;
+import io.defradb.simulation.world.Flow;
 import io.defradb.simulation.world.Ledger;
 import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Type;
@@ -122,7 +123,7 @@ public final class Erasures implements Feature {
           && member.isRunning()
           && member.copy(order.docId).isPresent()
           && !hasLostReceipt(member, order, status)
-          && !isUnknowable(member, order.docId)) {
+          && !isUnknowable(member, order)) {
         verdict.fail("an erasure's status omits a copy", "%s omits %s: %s", hub, member, status);
       }
     }
@@ -142,10 +143,12 @@ public final class Erasures implements Feature {
 
   /**
    * Returns whether a revoked device has created its copy by itself, and no hub has seen any of it.
-   * The hubs must allow for that only with a key, if the device had it when it reported a backlog,
-   * and if the document has never left the device's filter.
+   * The hubs must allow for that only with a key that the device's flows have covered. The device
+   * must have had it when it reported a backlog, or the order must follow a revocation with an
+   * unknown backlog.
    */
-  private boolean isUnknowable(Member member, DocId docId) {
+  private boolean isUnknowable(Member member, Order order) {
+    DocId docId = order.docId;
     Member.Revocation revocation = member.revocation().orElse(null);
     List<Write> writes = world.ledger.below(docId, member.copy(docId).orElseThrow().heads());
     if (revocation == null
@@ -154,10 +157,14 @@ public final class Erasures implements Feature {
       return false;
     }
     Write first = writes.get(0);
-    return first.type().key.isEmpty()
-        || !revocation.hadBacklog()
-        || first.time().compareTo(revocation.time()) > 0
-        || !world.ledger.sites(docId).equals(Set.of(first.authorSite()));
+    Type type = first.type();
+    boolean isReported = revocation.hadBacklog() && first.time().compareTo(revocation.time()) <= 0;
+    boolean isSuspected = revocation.wasSilent() && order.time.compareTo(revocation.time()) > 0;
+    boolean isCovered =
+        type.allFlows().allMatch(Flow::isUp)
+            && (type.allFlows().noneMatch(Flow::isFiltered)
+                || world.ledger.sites(docId).equals(Set.of(first.authorSite())));
+    return type.key.isEmpty() || !isCovered || !(isReported || isSuspected);
   }
 
   private boolean hasReachedAHub(Write write) {

@@ -65,15 +65,18 @@ public final class Member {
    * The operator's decision to exclude a member.
    *
    * @param hadBacklog whether the member's last report had one, which the operator has given up
+   * @param wasSilent whether the revoking hub had no current report, so that the backlog is unknown
    */
-  public record Revocation(Duration time, boolean keepsCommits, boolean hadBacklog) {}
+  public record Revocation(
+      Duration time, boolean keepsCommits, boolean hadBacklog, boolean wasSilent) {}
 
   /**
    * A copy of a member's disk.
    *
    * @param aloneSince the start after which the member had not yet reached a target, if any
    */
-  public record Backup(SimulatedDisk.Copy disk, Journal journal, Duration time, @Nullable Duration aloneSince) {}
+  public record Backup(
+      SimulatedDisk.Copy disk, Journal journal, Duration time, @Nullable Duration aloneSince) {}
 
   /** A period whose writes the disk has lost. */
   private record Loss(Duration from, Duration to) {}

@@ -148,9 +148,16 @@ public final class Operator {
               Member.Revocation first = member.revocation;
               member.revocation =
                   first == null
-                      ? new Member.Revocation(world.now(), keepsCommits, hadBacklog)
+                      ? new Member.Revocation(
+                          world.now(),
+                          keepsCommits,
+                          hadBacklog,
+                          row.state() == MemberStatus.State.SILENT)
                       : new Member.Revocation(
-                          first.time(), keepsCommits, hadBacklog || first.hadBacklog());
+                          first.time(),
+                          keepsCommits,
+                          hadBacklog || first.hadBacklog(),
+                          first.wasSilent());
               world.trace.note(
                   "%s revokes %s%s", hub, member, keepsCommits ? ", and keeps its commits" : "");
               if (!member.isHub && row.state() != MemberStatus.State.REVOKED) {
