@@ -64,11 +64,15 @@ public record Reinstallations(World world, Dice dice) implements Feature {
             .filter(other -> other.author() != write.author())
             .filter(other -> !world.ledger.follows(write, other))
             .filter(other -> !world.ledger.follows(other, write))
-            .flatMap(other -> other.values().keySet().stream())
-            .filter(field -> !field.equals(Type.COUNT) && !field.equals(Type.LOAD))
-            .filter(write.values()::containsKey)
-            .anyMatch(
-                field -> !Objects.equals(write.values().get(field), copy.values().get(field)));
+            .anyMatch(other -> hasWonAField(other, write, copy));
+  }
+
+  private static boolean hasWonAField(Write winner, Write loser, Copy copy) {
+    return winner.values().keySet().stream()
+        .filter(field -> !field.equals(Type.COUNT) && !field.equals(Type.LOAD))
+        .filter(loser.values()::containsKey)
+        .filter(field -> Objects.equals(winner.values().get(field), copy.values().get(field)))
+        .anyMatch(field -> !Objects.equals(loser.values().get(field), copy.values().get(field)));
   }
 
   private static boolean isKeyed(Type type) {

@@ -1,5 +1,6 @@
 package io.defradb.simulation.feature;
 
+import io.defradb.multiformats.Cid;
 import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Dice;
 import io.defradb.simulation.world.Member;
@@ -7,6 +8,7 @@ import io.defradb.simulation.world.Setup;
 import io.defradb.simulation.world.Type;
 import io.defradb.simulation.world.Violation;
 import io.defradb.simulation.world.World;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
@@ -72,7 +74,14 @@ public record WithoutFleet(World world, Dice dice) implements Feature {
             own ->
                 world.ledger.history(own.heads()).containsAll(atHub.heads())
                     || (device.isSummarized(atHub.type(), atHub.docId())
-                        && atHub.heads().stream().allMatch(device.journal()::has)))
+                        && atHub.heads().stream().allMatch(device.journal()::has)
+                        && lacksNoValue(own, atHub)))
         .isPresent();
+  }
+
+  private boolean lacksNoValue(Copy own, Copy atHub) {
+    Set<Cid> history = world.ledger.history(own.heads());
+    return world.ledger.below(atHub.docId(), atHub.heads()).stream()
+        .allMatch(it -> history.contains(it.cid()) || world.ledger.isOverwritten(it, own));
   }
 }

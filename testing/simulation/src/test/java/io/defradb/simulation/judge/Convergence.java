@@ -48,7 +48,7 @@ record Convergence(World world, Verdict verdict) {
         && last.author() == hub
         && !hub.hasLostDataSince(last.time())
         && !mayEvict(hub, last.type())
-        && knowsItsReceivers(hub)
+        && !hasReachedASubscriber(hub, shown)
         && writes.stream().allMatch(it -> it.author() == hub || world.ledger.follows(last, it));
   }
 
@@ -56,13 +56,12 @@ record Convergence(World world, Verdict verdict) {
    * Outside a fleet, a node recognizes its lost commits only at the targets of its replicators. A
    * commit that a subscriber returns is an ordinary concurrent write.
    */
-  private boolean knowsItsReceivers(Member hub) {
-    return world.setup.isFleet
-        || hub.node.replication().replicators().size()
-            == world
-                .devices()
-                .filter(it -> world.setup.types.stream().anyMatch(it::receives))
-                .count();
+  private boolean hasReachedASubscriber(Member hub, Write write) {
+    return !world.setup.isFleet
+        && world
+            .devices()
+            .filter(it -> it.receives(write.type()) && !Fates.pushesTo(hub, it))
+            .anyMatch(it -> it.hasEverApplied(write.cid()));
   }
 
   private void check(Member hub, Copy copy, Member other) {

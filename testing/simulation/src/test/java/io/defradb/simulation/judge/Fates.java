@@ -178,23 +178,24 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
             .anyMatch(it -> it.hasUnsignedFromRelay(write) && pushesTo(write.author(), it));
   }
 
-  private static boolean pushesTo(Member sender, Member target) {
+  static boolean pushesTo(Member sender, Member target) {
     return sender.isRunning()
         && sender.node.replication().status().stream()
             .anyMatch(it -> it.peerId().equals(target.peerId));
   }
 
   /**
-   * Returns whether a restore has taken a deletion from the author of a write, and the write repeats
-   * an earlier one. A write looks like that, too, if the restored copy has it from the time between
-   * a start and the first contact.
+   * Returns whether a restore has taken a deletion from the author of a write, and the write
+   * repeats an earlier one. A write looks like that, too, if the restored copy has it from the time
+   * between a start and the first contact.
    */
   private boolean mayLookRepeated(Write write) {
     Member author = write.author();
     return world.ledger.writes(write.docId()).stream()
         .filter(it -> it.kind() == Write.Kind.DELETE)
         .filter(it -> author.wasRestoredSince(it.time()) && author.hasLost(it.time()))
-        .anyMatch(it -> it.number() < write.number() || author.wasCopiedBeforeContact(write.time()));
+        .anyMatch(
+            it -> it.number() < write.number() || author.wasCopiedBeforeContact(write.time()));
   }
 
   /** Returns whether a node has deleted the document without knowing of the write. */
