@@ -545,6 +545,27 @@ class FleetRetentionTest {
   }
 
   @Test
+  void givenAnEvictedDocumentThatANewFilterHides_whenFetchedByFilter_thenTheErrorNamesTheFlow() {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "")
+                .replace("name: String", "name: String n: Int")
+                .replace("direction: up", "direction: both, filter: \"n = 0\"")
+            + "retention: [{collection: Reading, evictAfter: 30s}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    DocId hidden = open(fleet.hub, "hidden");
+    fleet.await("the device has it", () -> !names(device).isEmpty());
+    device.replica().update(READING, hidden, "{\"name\":\"changed\"}");
+    fleet.await("it has evicted", () -> names(device).isEmpty());
+    SimulatedFleet.apply(fleet.hub, yaml.replace("n = 0", "n = 1"));
+    fleet.run(Duration.ofSeconds(30));
+    fleet.hub.replica().update(READING, hidden, "{\"name\":\"later\"}");
+
+    assertThatThrownBy(fetch(fleet, device, "{}")::join)
+        .hasMessageContainingAll("only while a flow sends the document down", hidden.text());
+  }
+
+  @Test
   void givenOwnCommitsAboveHiddenOnes_whenRequestedWithoutAMarker_thenTheErrorNamesTheFlow() {
     String up =
         YAML.replace(", {name: hub-b}", "") + "retention: [{collection: Reading, evictAfter: 1h}]";

@@ -49,9 +49,6 @@ public final class FilteredSync {
   /** Whether this node has left documents of the collection to keepers. */
   private boolean hasEvicted;
 
-  /** Whether the flows have changed, so that a hub may hide an evicted document from this node. */
-  private boolean hasOtherFlows;
-
   private boolean isAudited;
 
   /** Whether the current source has evicted documents itself, so that its list may lack some. */
@@ -86,7 +83,6 @@ public final class FilteredSync {
       RetentionPolicy policy = records.policy();
       needed = Math.max(1, records.keepers().size() - (policy == null ? 1 : policy.quorum()) + 1);
       hasEvicted = records.get(Figure.EVICTED_DOCUMENTS) > 0 && !records.keepers().isEmpty();
-      hasOtherFlows = records.get(Figure.READABLE_SINCE) > 0;
     }
     nextSource();
     return result;
@@ -244,17 +240,14 @@ public final class FilteredSync {
         && transaction.markers().of(collection.collectionId(), chain.docId()).eviction() != null;
   }
 
-  /**
-   * Brings back the evicted ones among documents that may match, and counts those that do. A
-   * document that a change of the flows has hidden would fail every filter, so it fails none.
-   */
+  /** Brings back the evicted ones among documents that may match, and counts those that do. */
   private CompletionStage<Void> bringBack(PeerAddresses source, List<DocId> docIds) {
     if (docIds.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
     return returns
         .bringBack(collection, docIds, returns.keepers(collection))
-        .exceptionally(failure -> hasOtherFlows ? null : noteIncomplete(failure))
+        .exceptionally(this::noteIncomplete)
         .thenComposeAsync(
             done -> new MissedDepartures(returns, collection).fetch(docIds, source),
             returns.workers())
