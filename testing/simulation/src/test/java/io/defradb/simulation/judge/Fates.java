@@ -91,7 +91,7 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
 
   /**
    * Returns whether the author has deleted the document again or has applied a later deletion, and
-   * no hub has a copy to correct.
+   * no hub has a copy to correct. An equal document of which the author has no commit is no copy.
    */
   static boolean isVoid(World world, Write write) {
     return (world.ledger.isRetracted(write) || isDeletedSince(world, write))
@@ -100,6 +100,7 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
             .noneMatch(
                 hub ->
                     world.ledger.writes(write.docId()).stream()
+                        .filter(it -> write.author().hasEverApplied(it.cid()))
                         .anyMatch(it -> hub.journal().has(it.cid())));
   }
 
