@@ -50,7 +50,7 @@ record FilteredScope(
 
   @Override
   public boolean wasShared(DocId docId, long seq, long endSeq) {
-    return Scope.super.wasShared(docId, seq, endSeq)
+    return seq <= lastSharedSeq(docId)
         && find(docId)
             .map(document -> new PastDocument(transaction, collection, document))
             .filter(document -> Departures.wasOutside(document, test, seq, endSeq))

@@ -35,9 +35,7 @@ public interface Scope {
    * Returns whether the commit at a log position was shared when the log ended at the later {@code
    * endSeq}. If the history no longer shows that, the current state decides.
    */
-  default boolean wasShared(DocId docId, long seq, long endSeq) {
-    return seq <= lastSharedSeq(docId);
-  }
+  boolean wasShared(DocId docId, long seq, long endSeq);
 
   /** Returns the newest shared commits of a document, given its current heads. */
   List<Cid> sharedHeads(DocId docId, List<Cid> heads);

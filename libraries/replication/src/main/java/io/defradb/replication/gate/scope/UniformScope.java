@@ -28,6 +28,11 @@ record UniformScope(boolean isShared) implements Scope {
   }
 
   @Override
+  public boolean wasShared(DocId docId, long seq, long endSeq) {
+    return isShared;
+  }
+
+  @Override
   public List<Cid> sharedHeads(DocId docId, List<Cid> heads) {
     return isShared ? heads : List.of();
   }
