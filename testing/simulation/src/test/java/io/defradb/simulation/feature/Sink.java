@@ -112,12 +112,18 @@ public final class Sink implements Feature {
           .filter(copy -> copy.type().name.equals(ORDER))
           .forEach(copy -> shown.put(copy.values().get("id"), copy.values().get(AMOUNT)));
       hub.copies().values().stream()
-          .filter(copy -> copy.type().name.equals(ORDER) && hasLostCommit(copy))
+          .filter(copy -> copy.type().name.equals(ORDER))
+          .filter(copy -> hasLostCommit(copy) || wasGivenUp(copy))
           .forEach(copy -> verdict.allowAlarm(copy.type(), copy.docId()));
       if (!shown.equals(sums)) {
         verdict.fail("the sink's counters are wrong", "%s has %s, not %s", hub, shown, sums);
       }
     }
+  }
+
+  /** Returns whether a device has no marker left to find out that a lost state has returned. */
+  private boolean wasGivenUp(Copy atHub) {
+    return world.active().anyMatch(member -> member.hasBegunAgain(atHub.docId()));
   }
 
   /** Returns whether a device has had a commit that a hub has lost, and has written differently. */
