@@ -15,6 +15,7 @@ import io.defradb.db.merge.AcceptedHistory;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentDifference;
@@ -81,6 +82,24 @@ class EvictionTest extends RetentionNodes {
     assertThat(hub.replica().state().get("Stock"))
         .singleElement()
         .matches(stock -> stock.get("amount").asInt() == 2);
+  }
+
+  @Test
+  void givenFailedDials_whenTheKeeperIsReachableAgain_thenARequestDoesNotWaitForTheBackoff() {
+    create(edge, "a");
+    edge.retention().set(READING, evictAfter(1, hub));
+    run(5);
+    edge.retention().set(READING, null);
+    network.part(edge.name(), hub.name());
+    network.cut(edge.name(), hub.name());
+    for (int i = 0; i < 8; i++) {
+      edge.host().connect(new PeerAddresses(hub.id(), edge.host().peers().addresses(hub.id())));
+      run(1);
+    }
+    network.join(edge.name(), hub.name());
+
+    assertThat(await(edge.replication().syncMatching(READING, "{}"))).isEqualTo(1);
+    assertThat(readings(edge)).hasSize(1);
   }
 
   private DocId returnPartly() {

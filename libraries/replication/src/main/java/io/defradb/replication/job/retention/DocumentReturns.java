@@ -51,15 +51,24 @@ public record DocumentReturns(
     }
   }
 
-  /** Returns the keepers, or some connected peers if the collection never had any. */
+  /**
+   * Returns the peers to ask for a user's request: the keepers, or some connected peers if the
+   * collection never had any. While no keeper is connected, the result names their known addresses,
+   * so that the host dials them despite the backoff of earlier failures.
+   */
   public List<PeerAddresses> sources(CollectionVersion collection) {
     List<PeerAddresses> keepers = keepers(collection);
-    return keepers.isEmpty()
-        ? host.connectedPeers().stream()
-            .limit(PEERS_MAX)
-            .map(peer -> new PeerAddresses(peer, List.of()))
-            .toList()
-        : keepers;
+    if (keepers.isEmpty()) {
+      return host.connectedPeers().stream()
+          .limit(PEERS_MAX)
+          .map(peer -> new PeerAddresses(peer, List.of()))
+          .toList();
+    }
+    return host.isConnected(keepers.get(0).id())
+        ? keepers
+        : keepers.stream()
+            .map(it -> it.and(new PeerAddresses(it.id(), host.peers().addresses(it.id()))))
+            .toList();
   }
 
   /**
