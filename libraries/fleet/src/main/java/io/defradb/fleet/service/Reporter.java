@@ -38,10 +38,13 @@ final class Reporter {
   private static final Duration HEARTBEAT = Duration.ofMinutes(5);
 
   /** A connected member whose report is older has missed two heartbeats. */
-  static final Duration STALE_AGE = HEARTBEAT.plus(HEARTBEAT).plusMinutes(1);
+  private static final Duration STALE_AGE = HEARTBEAT.plus(HEARTBEAT).plusMinutes(1);
 
   /** The interval while changes flow, or while counts and notes change. */
   private static final Duration BUSY_INTERVAL = Duration.ofSeconds(30);
+
+  /** A member with a backlog whose report is older has missed the next one. */
+  private static final Duration BUSY_STALE_AGE = BUSY_INTERVAL.plusSeconds(10);
 
   /** A younger backlog is no news. */
   private static final Duration STALLED_AGE = Duration.ofSeconds(4);
@@ -298,6 +301,18 @@ final class Reporter {
         MemberAccount.isOverdue(account.behind()),
         account.source(),
         account.hubsBehind());
+  }
+
+  /**
+   * Returns whether a report is too old to show that its member is ok. A backlog keeps ageing while
+   * the reports that are due do not arrive, as over a connection that has broken unnoticed.
+   */
+  static boolean isStale(@Nullable MemberReport report, Duration age) {
+    return age.compareTo(STALE_AGE) > 0
+        || (report != null
+            && isStalled(report)
+            && age.compareTo(BUSY_STALE_AGE) > 0
+            && MemberAccount.isOverdue(report.backlogAge().plus(age)));
   }
 
   static boolean isStalled(MemberReport report) {

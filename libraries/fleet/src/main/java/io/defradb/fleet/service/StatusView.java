@@ -19,6 +19,7 @@ import io.defradb.fleet.signed.Signed;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.service.LinkServices;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -153,7 +154,7 @@ record StatusView(
   private Optional<String> staleness(RegisteredDevice.Contact contact, List<Presence> presences) {
     Instant reported = contact.reported();
     boolean isStale =
-        reported.isBefore(membership.clock().instant().minus(Reporter.STALE_AGE))
+        Reporter.isStale(contact.report(), Duration.between(reported, membership.clock().instant()))
             || presences.stream()
                 .allMatch(it -> it.since().getEpochSecond() > reported.getEpochSecond());
     return isStale

@@ -365,6 +365,24 @@ class FleetStatusTest {
   }
 
   @Test
+  void givenAReportedBacklog_whenNoFurtherReportArrives_thenTheMemberLagsOnceItWouldBeOverdue() {
+    SimulatedFleet.apply(hub, YAML.replace("direction: both", "direction: both, rate: 1KB/s"));
+    fleet.run(Duration.ofSeconds(20));
+    IntStream.range(0, 400).forEach(i -> create(pump, "Part", "{\"sku\":\"" + i + "\"}"));
+    fleet.await(
+        "the hub knows the backlog", () -> report(hub, "pump").backlogAge().toSeconds() > 3);
+
+    pump.stopFleet();
+
+    fleet.run(Duration.ofSeconds(45));
+    assertThat(row(hub, "pump").state()).isEqualTo(State.OK);
+    fleet.run(Duration.ofSeconds(15));
+    assertThat(List.of(row(hub, "pump").state(), row(otherHub, "pump").state()))
+        .containsOnly(State.LAGGING);
+    assertThat(row(hub, "pump").findings()).singleElement().asString().contains("last report");
+  }
+
+  @Test
   void givenAFailedBackgroundTask_thenTheMemberFailsForAWhileAndANoteRemains() {
     var failures = new TaskFailures(Loggers.get("db"));
     pump.watch(failures);
