@@ -82,11 +82,21 @@ record CertificateOrder(
     return account;
   }
 
+  /**
+   * Polls the order. Each poll follows a pause, because the authority works in the background and
+   * is not ready directly after a request.
+   */
   private void awaitStatus(Order order, Status expected)
       throws AcmeException, InterruptedException {
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
+    long requestedMillis = 0;
     for (long millis = FIRST_POLL_MILLIS; ; millis = Math.min(2 * millis, POLL_MILLIS_MAX)) {
-      long requestedMillis =
+      long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+      if (leftMillis <= 0) {
+        throw new AcmeException("the authority did not complete the order in time");
+      }
+      Thread.sleep(Math.min(Math.max(millis, requestedMillis), leftMillis));
+      requestedMillis =
           order.fetch().map(time -> Duration.between(clock.instant(), time).toMillis()).orElse(0L);
       if (order.getStatus() == expected) {
         return;
@@ -94,11 +104,6 @@ record CertificateOrder(
       if (order.getStatus() == Status.INVALID) {
         throw new AcmeException(rejection(order));
       }
-      long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
-      if (leftMillis <= 0) {
-        throw new AcmeException("the authority did not complete the order in time");
-      }
-      Thread.sleep(Math.min(Math.max(millis, requestedMillis), leftMillis));
     }
   }
 
