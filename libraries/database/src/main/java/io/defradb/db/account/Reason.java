@@ -63,7 +63,9 @@ public enum Reason {
       "A member was revoked, and its last report had these changes as undelivered. Only its folder has them: export them there before you delete it."),
   REPLACED_DEVICE(
       State.LOST,
-      "These writes have lost against the history of the device that this one replaces. Write the values again, here or at a hub."),
+      "These writes have lost against changes that this device does not receive, made by the device"
+          + " that it replaces or by another member. Further writes on this device can lose, too."
+          + " Write the values again at a hub."),
   KEEPER_LOST(
       State.LOST,
       "This node has evicted the documents, and no remaining keeper has their last state. Restore a"

@@ -271,4 +271,46 @@ class ReplacedDeviceTest {
     assertThat(pumps(hub)).containsExactly("alarm 21");
     assertThat(pumps(device)).containsExactly("alarm 21");
   }
+
+  @Test
+  void givenLateCommitsOfThePredecessorInADocumentThatHasLeftTheFilter_thenTheMoveArrivesToo() {
+    apply(hub, YAML.replace("up}", "both, filter: 'state != \"retired\"'}"));
+    SimulatedMember second = fleet.joinHub("hub-b");
+    SimulatedMember old = fleet.join("pump", "", Map.of());
+    fleet.run(Duration.ofMinutes(1));
+    second.kill();
+    update(hub, run(old), "retired");
+    hub.kill();
+    second.start();
+    SimulatedMember device = fleet.replace(second, old);
+    fleet.network.part(device.name(), hub.name());
+    fleet.run(Duration.ofMinutes(2));
+
+    hub.start();
+    awaitPumps(second, "retired 21");
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(pumps(device)).containsExactly("retired 21");
+  }
+
+  @Test
+  void givenAFlowUp_whenTheNewDeviceLosesAgainstAHub_thenTheRemedyFitsThatCause() {
+    SimulatedMember device = fleet.replace(hub, fleet.join("pump", "", Map.of()));
+    fleet.await("it has joined", () -> device.joined().isDone());
+    DocId docId = create(device, "p", "starting");
+    awaitPumps(hub, "starting 1");
+    IntStream.range(0, 5).forEach(i -> update(hub, docId, "stopped"));
+    update(device, docId, "alarm");
+    fleet.await("it reports the loss", () -> !device.replication().account().entries().isEmpty());
+
+    update(device, docId, "alarm again");
+
+    awaitPumps(hub, "stopped 8");
+    assertThat(device.replication().account().entries())
+        .singleElement()
+        .returns(Reason.REPLACED_DEVICE.label(), AccountEntry::reason);
+    assertThat(Reason.REPLACED_DEVICE.remedy())
+        .contains("another member")
+        .endsWith("Write the values again at a hub.");
+  }
 }

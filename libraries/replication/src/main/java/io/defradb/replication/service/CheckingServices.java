@@ -34,6 +34,8 @@ final class CheckingServices {
     checks = new PeerChecks(parts);
     comparison = new PeerComparison(parts, checks, receiving.headExchange);
     transport.protocols.serve(checks.server());
-    new SelfChecks(parts, context.scheduler()).start();
+    var selfChecks = new SelfChecks(parts, context.scheduler());
+    pushing.recovery.onFetched(selfChecks::checkSoon);
+    selfChecks.start();
   }
 }

@@ -114,6 +114,22 @@ public final class SelfChecks implements ConnectionListener {
     if (tasks.containsKey(peer) || !context.host().isConnected(peer)) {
       return;
     }
+    var postponements = new AtomicInteger();
+    tasks.put(
+        peer, scheduler.task("Checking a peer", peer, FAILED, () -> run(peer, postponements)));
+    checkSoon(peer);
+  }
+
+  /**
+   * Brings the next check of a watched peer forward, as far as the cost of its last check allows. A
+   * commit that the peer returns can belong to a document that has left the flow since, and only a
+   * check notices that.
+   */
+  public synchronized void checkSoon(PeerId peer) {
+    Task task = tasks.get(peer);
+    if (task == null) {
+      return;
+    }
     Schedule last = schedules.get(peer);
     Duration pause = jitter(FIRST_PAUSE);
     if (last != null) {
@@ -121,9 +137,6 @@ public final class SelfChecks implements ConnectionListener {
       pause = pause.plus(min(left, jitter(last.burden)));
       schedules.put(peer, new Schedule(last.scanTime, last.burden, now() + pause.toNanos()));
     }
-    var postponements = new AtomicInteger();
-    Task task = scheduler.task("Checking a peer", peer, FAILED, () -> run(peer, postponements));
-    tasks.put(peer, task);
     task.request(pause);
   }
 
@@ -132,7 +145,6 @@ public final class SelfChecks implements ConnectionListener {
       return Outcome.DONE.now();
     }
     List<CollectionCheck> checks = new ArrayList<>();
-    // A lost commit can return a document that has left the flow since. Only a check notices that.
     boolean hasBacklog =
         context.followed().isBehind(peer)
             || (context.replicators().peers().contains(peer) && context.isRecovering().test(peer));

@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +77,7 @@ public final class CommitRecovery implements ConnectionListener {
   private final long startSeq;
   private final ReturnedDeletions deletions;
   private final Map<PeerId, Target> targets = new ConcurrentHashMap<>();
+  private volatile Consumer<PeerId> onFetched = peer -> {};
 
   public CommitRecovery(
       Database database,
@@ -95,6 +97,11 @@ public final class CommitRecovery implements ConnectionListener {
     this.scheduler = scheduler;
     this.startSeq = database.read(transaction -> transaction.log().newestSeq());
     this.deletions = new ReturnedDeletions(database, startSeq);
+  }
+
+  /** Sets the listener for each fetch of commits that a target has listed. It must not block. */
+  public void onFetched(Consumer<PeerId> listener) {
+    onFetched = listener;
   }
 
   /** Continues with all targets. Call it at the start of the node and then periodically. */
@@ -399,6 +406,9 @@ public final class CommitRecovery implements ConnectionListener {
         deletions.noteCreations(page.commits());
       }
       deletions.recordLosses(peer, page.commits());
+      if (!page.commits().isEmpty()) {
+        onFetched.accept(peer);
+      }
       if (!hasSameScope(page)) {
         firstEnd = null;
         resume();
