@@ -134,6 +134,25 @@ class ReplacedDeviceTest {
   }
 
   @Test
+  void givenANewFilter_whenACreationIsRepeatedAfterItsDeletion_thenNothingIsLost() {
+    SimulatedMember device = fleet.replace(hub, fleet.join("pump", "", Map.of()));
+    fleet.run(Duration.ofMinutes(1));
+    create(device, "p", "running");
+    apply(hub, YAML.replace("up}", "up, filter: \"name = 'p' OR name = 'q'\"}"));
+    fleet.run(Duration.ofMinutes(11));
+    DocId docId = create(device, "q", "running");
+    for (int i = 0; i < 1000 && pumps(hub).size() == 1; i++) {
+      fleet.run(Duration.ofMillis(1));
+    }
+    fleet.network.cut(hub.name(), device.name());
+    hub.replica().delete("Pump", docId);
+
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(device.replication().account().entries()).isEmpty();
+  }
+
+  @Test
   void givenAHubThatHasTheHistoryFromAnotherHub_whenTheDeviceIsReplaced_thenItGetsTheHeads() {
     SimulatedMember second = fleet.joinHub("hub-b");
     fleet.network.part("pump", "hub-b");

@@ -112,6 +112,47 @@ class RepeatedPushTest {
     assertNoLoss();
   }
 
+  /** Starts the edge from a copy, so that it reaches another target long before the hub. */
+  private void restoreApartFromHub(SimulatedDisk.Copy copy) {
+    network.part("edge", "hub");
+    restore(copy);
+    network.join("edge", "other");
+    run(60);
+  }
+
+  @Test
+  void givenARelayBeforeTheFirstContact_whenARelayedCreationIsDeleted_thenNothingIsLost() {
+    begin(Proof.SIGNED);
+    SimulatedNode relay = node("other", Proof.SIGNED);
+    edge.replication().setReplicator(relay.asTarget(false));
+    relay.replication().setReplicator(hub.asTarget(false));
+    restoreApartFromHub(edge.disk().copy());
+
+    for (int n = 1; n <= 2; n++) {
+      network.part("edge", "hub");
+      deliverAndDelete(create(edge, n));
+      network.join("edge", "hub");
+      run(5 * 60);
+    }
+
+    assertNoLoss();
+  }
+
+  @Test
+  void givenAnotherTargetIsReachedFirst_whenARestoredAuthorCreatesItAgain_thenItIsLost() {
+    begin(Proof.SIGNED);
+    edge.replication().setReplicator(node("other", Proof.SIGNED).asTarget(false));
+    SimulatedDisk.Copy copy = edge.disk().copy();
+    network.part("edge", "other");
+    deliverAndDelete(create(edge, 0));
+    restoreApartFromHub(copy);
+    DocId docId = create(edge, 0);
+
+    network.join("edge", "hub");
+
+    assertLost(edge, docId);
+  }
+
   @Test
   void givenAnotherNodesDeletedDocument_whenAnEqualUnsignedOneIsPushed_thenItIsLost() {
     begin(Proof.NONE);

@@ -19,18 +19,22 @@ import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The commits that a node has received from one peer or that the peer has signed, in one part of
  * its log. It is encoded as the CBOR array {@code [position, more, [[collection ID, name, DocID,
- * CID]*], ([DID*], scope)?]}.
+ * CID, relayed?]*], ([DID*], scope)?]}.
  *
  * @param position the end of the part; only the node that has the log can interpret it
  * @param commits without those that are parents of others in the page
+ * @param relayed the commits that are only listed for their signature, because other nodes have
+ *     delivered them
  * @param predecessors the DIDs of the devices that the peer replaces, whose commits are listed too
  * @param scope see {@link Inheritance#scope}
  */
@@ -38,6 +42,7 @@ public record SentPage(
     Bytes position,
     boolean isMore,
     List<SentCommit> commits,
+    Set<Cid> relayed,
     List<String> predecessors,
     long scope) {
   private static final int ENTRIES_MAX = 10_000;
@@ -48,6 +53,7 @@ public record SentPage(
 
   public SentPage {
     commits = List.copyOf(commits);
+    relayed = Set.copyOf(relayed);
     predecessors = List.copyOf(predecessors);
   }
 
@@ -69,19 +75,28 @@ public record SentPage(
             : Instant.MAX;
     var inheritance = new Inheritance(view);
     Map<Cid, LogEntry> sent = new LinkedHashMap<>();
+    Set<Cid> relayed = new HashSet<>();
     try (LogReader.Entries entries = log.after(last)) {
       for (LogEntry entry = entries.next();
           entry != null && last < end && sent.size() < COMMITS_MAX;
           entry = entries.next()) {
         last = entry.seq();
-        if (entry.cid() != null
-            && ((selection != Selection.INHERITED && view.hasDelivered(entry))
-                || inheritance.lists(entry)
-                || (entry.origin() instanceof Origin.Remote
-                    && entry.time().isAfter(signedFrom)
-                    && view.hasContributed(entry)))) {
+        Cid cid = entry.cid();
+        if (cid == null) {
+          continue;
+        }
+        boolean isSent =
+            (selection != Selection.INHERITED && view.hasDelivered(entry))
+                || inheritance.lists(entry);
+        if (!isSent
+            && entry.origin() instanceof Origin.Remote
+            && entry.time().isAfter(signedFrom)
+            && view.hasContributed(entry)) {
+          relayed.add(cid);
+        }
+        if (isSent || relayed.contains(cid)) {
           entry.heads().forEach(sent::remove);
-          sent.put(entry.cid(), entry);
+          sent.put(cid, entry);
         }
       }
     }
@@ -97,6 +112,7 @@ public record SentPage(
         LogPosition.after(last, log),
         last < newest,
         commits,
+        relayed,
         inheritance.signers(),
         inheritance.scope());
   }
@@ -127,11 +143,15 @@ public record SentPage(
             .bool(isMore)
             .arrayHeader(commits.size());
     for (SentCommit commit : commits) {
-      out.arrayHeader(4)
+      boolean isRelayed = relayed.contains(commit.cid());
+      out.arrayHeader(isRelayed ? 5 : 4)
           .text(commit.collectionId())
           .text(commit.collection())
           .text(commit.document())
           .bytes(commit.cid().toBytes());
+      if (isRelayed) {
+        out.bool(true);
+      }
     }
     if (!predecessors.isEmpty()) {
       out.arrayHeader(predecessors.size());
@@ -148,22 +168,25 @@ public record SentPage(
     Bytes position = in.bytes();
     boolean isMore = in.bool();
     List<SentCommit> commits = new ArrayList<>();
+    Set<Cid> relayed = new HashSet<>();
     for (int i = in.arrayHeader(); i > 0; i--) {
-      in.arrayHeader();
+      int elements = in.arrayHeader();
       String collectionId = in.text();
       String collection = in.text();
       String docId = in.text();
+      Cid cid = Cid.fromBytes(in.bytes().toArray());
       commits.add(
           new SentCommit(
-              collectionId,
-              collection,
-              docId.isEmpty() ? null : DocIds.parse(docId),
-              Cid.fromBytes(in.bytes().toArray())));
+              collectionId, collection, docId.isEmpty() ? null : DocIds.parse(docId), cid));
+      if (elements > 4 && in.bool()) {
+        relayed.add(cid);
+      }
     }
     List<String> predecessors = new ArrayList<>();
     for (int i = length > 3 ? in.arrayHeader() : 0; i > 0; i--) {
       predecessors.add(in.text());
     }
-    return new SentPage(position, isMore, commits, predecessors, length > 4 ? in.unsigned() : 0);
+    return new SentPage(
+        position, isMore, commits, relayed, predecessors, length > 4 ? in.unsigned() : 0);
   }
 }

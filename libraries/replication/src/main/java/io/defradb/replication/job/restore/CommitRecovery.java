@@ -132,7 +132,8 @@ public final class CommitRecovery implements ConnectionListener {
 
   /**
    * Completes when this run knows where it begins in a connected target's log, or after a few
-   * seconds. The target lists all pushes that reach it earlier back to this node.
+   * seconds. The target lists all pushes that reach it earlier back to this node. A node with
+   * several targets also waits for the list.
    */
   public CompletionStage<?> awaitStart(PeerId peer) {
     if (!host.isConnected(peer) || !replicators.peers().contains(peer)) {
@@ -195,8 +196,8 @@ public final class CommitRecovery implements ConnectionListener {
     private final Task task;
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
-    /** A later target also lists the commits of this run that other targets have passed on. */
-    private final boolean listsEarlierRunsOnly = !deletions.hasEnded();
+    /** A later target, and a pass that begins again, also list commits of this run. */
+    private volatile boolean listsEarlierRunsOnly = !deletions.hasEnded();
 
     /**
      * Whether this node has everything that the peer has from it. This lasts until the node stops.
@@ -315,6 +316,7 @@ public final class CommitRecovery implements ConnectionListener {
     }
 
     private void beginAgain() {
+      listsEarlierRunsOnly = false;
       firstEnd = null;
       isRecovered = false;
     }
@@ -373,7 +375,10 @@ public final class CommitRecovery implements ConnectionListener {
 
     private CompletionStage<Boolean> readPages(Bytes end) {
       firstEnd = end;
-      started.complete(true);
+      // Another target can end the recovery, and then only this list reveals a repeated creation.
+      if (!listsEarlierRunsOnly || targets.size() == 1) {
+        started.complete(true);
+      }
       if (newest == null) {
         newest = newestPosition();
       }
@@ -403,7 +408,7 @@ public final class CommitRecovery implements ConnectionListener {
     private CompletionStage<Boolean> continueAfter(
         SentPage page, Bytes position, Listing listing, boolean isComplete) {
       if (listsEarlierRunsOnly) {
-        deletions.noteCreations(page.commits());
+        deletions.noteCreations(page);
       }
       deletions.recordLosses(peer, page.commits());
       if (!page.commits().isEmpty()) {
@@ -427,6 +432,7 @@ public final class CommitRecovery implements ConnectionListener {
     private Outcome passed(boolean isComplete) {
       isRecovered = isComplete;
       hasPassed = true;
+      started.complete(true);
       return isComplete ? Outcome.DONE : Outcome.RETRY;
     }
 

@@ -19,6 +19,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.reader.SentCommit;
+import io.defradb.replication.gate.reader.SentPage;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -94,8 +95,15 @@ final class ReturnedDeletions {
     return hasEnded;
   }
 
-  /** Notes whether a list of the commits of earlier runs has a creation of this run, too. */
-  void noteCreations(List<SentCommit> sent) {
+  /**
+   * Notes whether a list of the commits of earlier runs has a creation of this run, too. Once a
+   * target has been reached, a relayed commit may be of this run.
+   */
+  void noteCreations(SentPage page) {
+    List<SentCommit> sent =
+        page.commits().stream()
+            .filter(it -> !hasEnded() || !page.relayed().contains(it.cid()))
+            .toList();
     if (database.read(
         transaction -> sent.stream().anyMatch(it -> isCreatedAgain(transaction, it.cid())))) {
       hasCreatedAgain = true;
