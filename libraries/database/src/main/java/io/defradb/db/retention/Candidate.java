@@ -27,8 +27,8 @@ final class Candidate {
   /** The estimated bytes that the removal frees. */
   long bytes;
 
-  /** Whether this node has only received the document, and its only head is unsigned. */
-  boolean isCopy;
+  /** Whether the only head of a document to evict is unsigned. */
+  boolean isUnsigned;
 
   /** {@code null} until it is decided. */
   @Nullable Outcome outcome;

@@ -3,6 +3,7 @@ package io.defradb.db.retention;
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
@@ -141,6 +142,9 @@ final class Execution {
       boolean isPermanent =
           tip.height() > 1
               && !selection.policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
+      boolean isCopy =
+          candidate.isUnsigned
+              && !new OwnCommits(transaction.commits()).hasAny(tip.heads(), 0, any -> true);
       Eviction marker =
           removal.evict(
               collection,
@@ -154,7 +158,7 @@ final class Execution {
                   isPermanent,
                   confirmed.isDelivered(),
                   Eviction.Custody.KEPT,
-                  candidate.isCopy));
+                  isCopy));
       evicted.add(candidate.docId);
       expiringMarkers += isPermanent || isUnconfirmed ? 0 : marker.units();
       freedBytes -= isUnconfirmed ? 0 : (long) marker.units() * Eviction.UNIT_BYTES;

@@ -4,7 +4,6 @@ import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.EntryCollections;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.OwnCommits;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.keys.StoredFields;
@@ -229,12 +228,8 @@ final class Selection {
     Candidate candidate =
         candidates.computeIfAbsent(docId, any -> new Candidate(docId, tip, isCut));
     candidate.seqs.add(entry.seq());
-    candidate.isCopy =
-        !isCut
-            && tip.heads().size() == 1
-            && entry.kind() == LogEntry.Kind.DOCUMENT
-            && entry.signer() == null
-            && !new OwnCommits(transaction.commits()).hasAny(tip.heads(), 0, any -> true);
+    candidate.isUnsigned =
+        tip.heads().size() == 1 && entry.kind() == LogEntry.Kind.DOCUMENT && entry.signer() == null;
     candidate.bytes += size;
     bytes += size;
     selected++;
