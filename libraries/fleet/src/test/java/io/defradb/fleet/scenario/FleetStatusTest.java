@@ -128,6 +128,18 @@ class FleetStatusTest {
     assertThat(SimulatedFleet.apply(hub, YAML).steps()).isEmpty();
   }
 
+  @Test
+  void givenALocalTypeInPlaceOfADroppedType_whenTheSameFileIsApplied_thenTheApplyFails() {
+    ConflictRetry.OWN.commit(
+        hub.replica().database(),
+        it -> new CollectionEditor().remove(it, Principal.NODE, List.of("Part"), true));
+    hub.replica().addSchema("type Part { sku: Int }");
+    create(hub, "Part", "{\"sku\":1}");
+
+    assertThatThrownBy(() -> SimulatedFleet.apply(hub, YAML))
+        .hasMessageContaining("cannot repair this hub");
+  }
+
   private static boolean has(SimulatedMember node, DocId docId) {
     return node.replica()
         .database()
