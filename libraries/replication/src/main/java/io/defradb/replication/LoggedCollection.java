@@ -4,6 +4,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
+import java.util.Optional;
 
 /** Finds the collection of a log entry. */
 public final class LoggedCollection {
@@ -20,5 +21,10 @@ public final class LoggedCollection {
         .byVersionId(entry.schemaVersionId())
         .map(CollectionVersion::collectionId)
         .orElseGet(() -> docId == null ? "" : transaction.commits().collectionOf(docId).orElse(""));
+  }
+
+  /** Returns the collection's active version; empty if it was dropped or deactivated. */
+  public static Optional<CollectionVersion> active(Transaction transaction, LogEntry entry) {
+    return transaction.catalog().activeById(id(transaction, entry));
   }
 }

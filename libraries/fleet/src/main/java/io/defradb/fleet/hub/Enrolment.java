@@ -298,7 +298,7 @@ public final class Enrolment {
 
     if (state.isRevoked(member.peer())
         && !keepsCommits
-        && state.revocations().records().find(member.peer()).orElseThrow().value().keepsCommits()) {
+        && state.revocations().find(member.peer()).orElseThrow().keepsCommits()) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "the member is revoked already, and its commits are kept");
     }
@@ -312,12 +312,7 @@ public final class Enrolment {
     requireRevocable(member, keepsCommits);
     FleetState state = records.require();
     Instant time =
-        state
-            .revocations()
-            .records()
-            .find(member.peer())
-            .map(known -> known.value().time())
-            .orElseGet(clock::instant);
+        state.revocations().find(member.peer()).map(Revocation::time).orElseGet(clock::instant);
     var revocation = new Revocation(member.peer(), member.did(), keepsCommits, time);
     // A hub's revocation has no effect until the charter changes, so a crash in between is
     // harmless.

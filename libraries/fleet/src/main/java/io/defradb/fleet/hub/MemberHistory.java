@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param acknowledged the IDs of the entries of its account that operators have acknowledged, each
  *     with the time
  * @param contact the last report of a hub; {@code null} for other members
- * @param lateContact until when it was connected to a hub after its revocation; {@code null} if it
- *     is not known to have been
+ * @param lateContact until when it may have been connected to a hub after its revocation; {@code
+ *     null} if no hub has found that
  */
 public record MemberHistory(
     PeerId peer,

@@ -92,6 +92,13 @@ public record Membership(
         .or(() -> Optional.ofNullable(reported));
   }
 
+  /** Returns the earliest time of this hub's clock at which a hub's clock may have shown a time. */
+  public Instant earliestOwnTime(PeerId hub, Instant time) {
+    return hub.equals(records.self())
+        ? time
+        : time.plus(sessions.clockLag(hub).orElse(Presence.CLOCK_MARGIN.negated()));
+  }
+
   /**
    * Returns whether a member follows a description that this hub lacks. That lasts if its signer
    * was revoked before this hub had it.

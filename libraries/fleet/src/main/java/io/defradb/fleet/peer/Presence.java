@@ -20,7 +20,7 @@ public record Presence(
     boolean isCloned,
     boolean isCongested) {
   /** The difference between the clocks of hubs that causes no false alarm. */
-  private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
+  static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
 
   /**
    * Returns whether two processes were running at the same time. The stale connection of a

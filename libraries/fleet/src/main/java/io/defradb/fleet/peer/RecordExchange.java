@@ -174,7 +174,10 @@ public final class RecordExchange
       return Outcome.DONE.now();
     }
     Session.Request request =
-        session.begin(Inventory.of(state), messages.registryVersion(state, session));
+        session.begin(
+            Inventory.of(state),
+            messages.registryVersion(state, session),
+            membership.clock().instant());
     Bytes message = messages.request(state, request).encode();
     return session
         .connection

@@ -10,6 +10,8 @@ import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.signed.Signed;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.RecordBatch;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -80,7 +82,8 @@ record RecordMessages(Membership membership) {
       response
           .put("devices", page.devices().stream().map(this::withPresence).toList())
           .put("histories", page.histories().stream().map(MemberHistory::toFields).toList())
-          .put("a", page.version());
+          .put("a", page.version())
+          .put("t", membership.clock().millis());
     }
     Set<String> acknowledged = membership.undeliveredAcknowledgements(state, session.peer());
     if (request.has("report") && !acknowledged.isEmpty()) {
@@ -98,6 +101,12 @@ record RecordMessages(Membership membership) {
   void accept(Session session, Session.Request request, Fields response) {
     RecordBatch batch = RecordBatch.of(response);
     Inventory before = Inventory.of(membership.records().require());
+    if (response.has("t") && areHubs(membership.records().require(), session)) {
+      Instant responded = Instant.ofEpochMilli(response.number("t"));
+      membership
+          .sessions()
+          .recordClockLag(session.peer(), Duration.between(responded, request.begun()));
+    }
     membership.records().merge(batch);
     if (!batch.assignments().isEmpty()) {
       membership.assignments().register();

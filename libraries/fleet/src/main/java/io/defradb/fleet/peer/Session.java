@@ -54,6 +54,7 @@ final class Session {
    * @param version the version of this node's registry; 0 unless both nodes are hubs
    * @param pulled the peer's inventory if the request asks for its records; otherwise {@code null}
    * @param after the version of the peer's registry up to which this node has it
+   * @param begun a time before the peer receives the request
    */
   record Request(
       Inventory own,
@@ -61,7 +62,8 @@ final class Session {
       @Nullable Inventory pulled,
       long after,
       @Nullable MemberReport report,
-      boolean wantsReport) {}
+      boolean wantsReport,
+      Instant begun) {}
 
   Session(Connection connection, long instance, Inventory remote, Inventory told, Instant now) {
     this.connection = connection;
@@ -146,10 +148,10 @@ final class Session {
     return remote.mayOffer(own) && !remote.equals(pulled);
   }
 
-  synchronized Request begin(Inventory own, long version) {
+  synchronized Request begin(Inventory own, long version, Instant now) {
     requestsBegun++;
     return new Request(
-        own, version, pulls(own) ? remote : null, pulledVersion, unsent, wantsReport);
+        own, version, pulls(own) ? remote : null, pulledVersion, unsent, wantsReport, now);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.defradb.fleet.peer;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Sessions {
   private final Map<PeerId, List<Session>> byPeer = new LinkedHashMap<>();
   private final Map<PeerId, Instant> hubContacts = new ConcurrentHashMap<>();
+  private final Map<PeerId, Duration> clockLags = new ConcurrentHashMap<>();
 
   synchronized void add(Session session) {
     List<Session> longer = new ArrayList<>(of(session.peer()));
@@ -68,5 +70,14 @@ public final class Sessions {
   /** Returns the last contact with another hub since this node's start. */
   Optional<Instant> hubContact(PeerId hub) {
     return Optional.ofNullable(hubContacts.get(hub));
+  }
+
+  void recordClockLag(PeerId hub, Duration lag) {
+    clockLags.put(hub, lag);
+  }
+
+  /** Returns by how much another hub's clock is at least behind this node's; it can be negative. */
+  Optional<Duration> clockLag(PeerId hub) {
+    return Optional.ofNullable(clockLags.get(hub));
   }
 }

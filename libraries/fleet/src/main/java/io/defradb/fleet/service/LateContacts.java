@@ -2,15 +2,17 @@ package io.defradb.fleet.service;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.peer.Membership;
+import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.signed.Revocation;
 import io.defradb.fleet.signed.Signed;
 import io.defradb.fleet.state.FleetState;
+import io.defradb.fleet.state.FleetStore;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.LogBatch;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.Backoff;
@@ -18,127 +20,169 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * On a hub, finds the members that were connected after their revocation, because the hub was
- * restored or cut off and did not know of it. It adds the contact to the member's history, and
+ * On a hub, finds the members that may have been connected after their revocation, because the hub
+ * was restored or cut off and did not know of it. It adds the contact to the member's history, and
  * warns of the documents whose changes the member has delivered in that time. Thread-safe.
  */
 final class LateContacts implements AutoCloseable {
   private static final String CAUSE = "after_revocation";
+  private static final String DETAIL =
+      "a member may have delivered changes after its revocation, of which this hub did not know"
+          + " yet. They stay, so review the documents. Member: ";
 
-  /** The time in which a revocation reaches the other hubs, plus the difference of their clocks. */
-  private static final Duration SPREAD_TIME = Duration.ofMinutes(1);
+  /** The time in which a revocation ordinarily reaches the other hubs. */
+  private static final Duration SPREAD_TIME = Duration.ofSeconds(5);
 
   private final Membership membership;
+  private final FleetStore store;
   private final LinkServices links;
   private final Instant started;
   private final Task task;
-  private final Map<PeerId, Period> unrecorded = new ConcurrentSkipListMap<>();
 
-  private record Period(Instant from, Instant until) {
-    boolean includes(LogEntry entry) {
-      return entry.time().isAfter(from);
+  /** The time of the earliest revocation of each member that is examined or queued. */
+  private final Map<PeerId, Instant> known = new HashMap<>();
+
+  private final Queue<Arrival> queued = new ConcurrentLinkedQueue<>();
+
+  /** The head of the queue, for which the task has read the log up to {@link #position}. */
+  private List<Arrival> current = List.of();
+
+  private long position;
+
+  /**
+   * A revocation of which this hub has learnt.
+   *
+   * @param stated the revocation's time by the clock of its hub; the other times are by this hub's
+   * @param revoked the earliest time at which the member may have been revoked
+   * @param contact the latest time at which the member may have been connected
+   */
+  private record Arrival(
+      PeerId peer, Instant stated, Instant revoked, Instant learnt, Instant contact) {
+    boolean isLate() {
+      return learnt.isAfter(revoked.plus(SPREAD_TIME));
+    }
+
+    FleetStore.Change toChange() {
+      Fields fields = new Fields().put("peer", peer).put("time", stated);
+      return new FleetStore.Change(FleetStore.Table.EXAMINED, peer.bytes(), fields);
     }
   }
 
   LateContacts(Membership membership, LinkServices links) {
     this.membership = membership;
+    this.store = new FleetStore(links.database());
     this.links = links;
-    this.started = membership.clock().instant().truncatedTo(ChronoUnit.SECONDS); // like contacts
+    this.started = membership.clock().instant();
     this.task =
         links
             .scheduler()
-            .task("Examining the access of revoked members", Backoff.LOCAL, () -> record().now());
+            .task("Examining the access of revoked members", Backoff.LOCAL, () -> run().now());
+    store
+        .list(FleetStore.Table.EXAMINED)
+        .forEach(fields -> known.put(fields.peer("peer"), fields.time("time")));
   }
 
   /**
-   * Compares the revocations with the last contacts. Call it as soon as the records change, because
-   * another hub's contacts then replace those of this hub. Does not block.
+   * Queues the new revocations with the last contacts. Call it as soon as the records change,
+   * because another hub's contacts then replace those of this hub. Does not block.
    */
-  void examine(FleetState state) {
+  synchronized void examine(FleetState state) {
+    Instant now = membership.clock().instant();
     for (Signed<Revocation> revocation : state.revocations().all()) {
       PeerId peer = revocation.value().peer();
-      Instant revoked = revocation.value().time();
-      if (revoked != null
+      Instant stated = revocation.value().time();
+      if (stated != null
           && state.isRevoked(peer)
-          && membership.registry().history(peer).map(MemberHistory::lateContact).isEmpty()) {
-        lastContact(state, peer)
-            .filter(contact -> isLate(contact, revoked))
-            .ifPresent(until -> unrecorded.putIfAbsent(peer, new Period(revoked, until)));
+          && stated.isBefore(known.getOrDefault(peer, Instant.MAX))) {
+        known.put(peer, stated);
+        Instant revoked = membership.earliestOwnTime(revocation.record().issuer(), stated);
+        Instant contact = membership.sessions().isConnected(peer) ? now : lastContact(state, peer);
+        queued.add(new Arrival(peer, stated, revoked, now, contact));
       }
     }
-    if (!unrecorded.isEmpty()) {
+    if (!queued.isEmpty()) {
       task.request();
     }
   }
 
-  /** A hub that has started after the revocation needs no time to learn of it. */
-  private boolean isLate(Instant contact, Instant revoked) {
-    return contact.isAfter(revoked.plus(SPREAD_TIME))
-        || (started.isAfter(revoked) && !contact.isBefore(started));
+  /**
+   * A hub that stops does not record the end of its connections, so a contact from before the start
+   * may have lasted until the member's next report was overdue.
+   */
+  private Instant lastContact(FleetState state, PeerId peer) {
+    Instant last =
+        membership.contact(state, peer).map(RegisteredDevice.Contact::time).orElse(Instant.MIN);
+    return last.isBefore(started)
+        ? Collections.min(List.of(started, last.plus(Reporter.STALE_AGE)))
+        : last;
   }
 
-  private Optional<Instant> lastContact(FleetState state, PeerId peer) {
-    return membership.sessions().isConnected(peer)
-        ? Optional.of(membership.clock().instant())
-        : membership.contact(state, peer).map(RegisteredDevice.Contact::time);
+  private Outcome run() {
+    if (current.isEmpty()) {
+      current = List.copyOf(queued);
+      position = 0;
+    }
+    List<Arrival> late = current.stream().filter(Arrival::isLate).toList();
+    if (!late.isEmpty() && examineBatch(late).isFull()) {
+      return Outcome.AGAIN;
+    }
+    store.write(current.stream().map(Arrival::toChange).toList());
+    current.forEach(queued::remove);
+    current = List.of();
+    return queued.isEmpty() ? Outcome.DONE : Outcome.AGAIN;
   }
 
-  private Outcome record() {
-    Map<PeerId, Period> periods = Map.copyOf(unrecorded);
-    if (!periods.isEmpty()) {
-      warnOfWrites(periods);
+  /** Records the contacts, and those that the next part of the log proves after a crash. */
+  private LogBatch examineBatch(List<Arrival> late) {
+    Map<PeerId, Instant> contacts = new TreeMap<>();
+    Map<Origin, Arrival> senders = new HashMap<>();
+    for (Arrival arrival : late) {
+      senders.put(new Origin.Remote(arrival.peer.toString()), arrival);
+      if (arrival.contact.getEpochSecond() >= arrival.revoked.getEpochSecond()) {
+        contacts.put(arrival.peer, arrival.contact);
+      }
+    }
+    try (Transaction transaction = links.database().begin(true)) {
+      LogBatch batch = LogBatch.read(transaction, position);
+      for (LogEntry entry : batch.entries()) {
+        Arrival sender = senders.get(entry.origin());
+        if (sender != null
+            && entry.kind() == LogEntry.Kind.DOCUMENT
+            && entry.time().isAfter(sender.revoked)) {
+          contacts.merge(sender.peer, entry.time(), (a, b) -> a.isAfter(b) ? a : b);
+          warn(transaction, entry, sender.peer);
+        }
+      }
       membership
           .registry()
           .mergeHistories(
-              periods.entrySet().stream()
-                  .sorted(Map.Entry.comparingByKey())
-                  .map(it -> history(it.getKey()).withLateContact(it.getValue().until))
+              contacts.entrySet().stream()
+                  .map(it -> history(it.getKey()).withLateContact(it.getValue()))
                   .toList());
-      unrecorded.keySet().removeAll(periods.keySet());
+      position = batch.lastSeq();
+      return batch;
     }
-    return Outcome.DONE;
   }
 
   private MemberHistory history(PeerId peer) {
     return membership.registry().history(peer).orElse(MemberHistory.of(peer, ""));
   }
 
-  /** Reads the log once for all members. */
-  private void warnOfWrites(Map<PeerId, Period> periods) {
-    Map<Origin, PeerId> senders = new HashMap<>();
-    periods.keySet().forEach(peer -> senders.put(new Origin.Remote(peer.toString()), peer));
-    try (Transaction transaction = links.database().begin(true);
-        LogReader.Entries entries = transaction.log().after(0)) {
-      entries.stream()
-          .filter(it -> it.kind() == LogEntry.Kind.DOCUMENT)
-          .forEach(
-              entry ->
-                  Optional.ofNullable(senders.get(entry.origin()))
-                      .filter(peer -> Objects.requireNonNull(periods.get(peer)).includes(entry))
-                      .ifPresent(peer -> warn(transaction, entry, peer)));
-    }
-  }
-
   private void warn(Transaction transaction, LogEntry entry, PeerId peer) {
-    String detail =
-        "a member has delivered changes after its revocation, of which this hub did not know yet."
-            + " They stay, so review the documents. Member: "
-            + history(peer).name();
-    transaction
-        .catalog()
-        .activeById(LoggedCollection.id(transaction, entry))
+    String detail = DETAIL + history(peer).name();
+    LoggedCollection.active(transaction, entry)
         .ifPresent(
-            collection ->
-                links.warn(
-                    CAUSE, collection.name(), Objects.requireNonNull(entry.docId()), detail));
+            it -> links.warn(CAUSE, it.name(), Objects.requireNonNull(entry.docId()), detail));
   }
 
   @Override

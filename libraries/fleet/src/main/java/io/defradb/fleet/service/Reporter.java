@@ -38,7 +38,7 @@ final class Reporter {
   private static final Duration HEARTBEAT = Duration.ofMinutes(5);
 
   /** A connected member whose report is older has missed two heartbeats. */
-  private static final Duration STALE_AGE = HEARTBEAT.plus(HEARTBEAT).plusMinutes(1);
+  static final Duration STALE_AGE = HEARTBEAT.plus(HEARTBEAT).plusMinutes(1);
 
   /** The interval while changes flow, or while counts and notes change. */
   private static final Duration BUSY_INTERVAL = Duration.ofSeconds(30);

@@ -117,7 +117,7 @@ record StatusView(
         .map(MemberHistory::lateContact)
         .map(
             until ->
-                "after its revocation, it could read and write at a hub that did not know of it, until "
+                "after its revocation, it may have read and written at a hub that did not know of it, until "
                     + until)
         .ifPresent(findings::add);
     MemberStatus.State summary;

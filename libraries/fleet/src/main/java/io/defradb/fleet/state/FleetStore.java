@@ -28,6 +28,7 @@ public record FleetStore(Database database) {
     MEMBER('m'),
     HISTORY('h'),
     DEPARTURE('l'),
+    EXAMINED('e'),
     INVITATION('i');
 
     private final char letter;

@@ -43,10 +43,11 @@ public final class Revocations {
 
   /** Returns whether a revocation states more than these revocations do. */
   public boolean isNew(Revocation revocation) {
-    return records
-        .find(revocation.peer())
-        .map(known -> revocation.prevailsOver(known.value()))
-        .orElse(true);
+    return find(revocation.peer()).map(revocation::prevailsOver).orElse(true);
+  }
+
+  public Optional<Revocation> find(PeerId peer) {
+    return records.find(peer).map(Signed::value);
   }
 
   public boolean contains(PeerId peer) {

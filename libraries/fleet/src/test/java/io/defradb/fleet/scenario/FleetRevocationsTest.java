@@ -36,6 +36,8 @@ class FleetRevocationsTest {
           + "\npolicies:\n  staff:\n"
           + StaffPolicy.POLICY.indent(4)
           + "flows:\n  - {collection: Other, direction: both}\n";
+  private static final String TWO_HUBS =
+      YAML.replace("  - name: hub-a\n", "  - name: hub-a\n  - name: hub-b\n");
   private static final String FLOW = "  - {collection: Employee, direction: both}\n";
 
   /** Only its identity is used, as that of a person. */
@@ -169,9 +171,7 @@ class FleetRevocationsTest {
 
   /** A fleet in which hub-a, which is down, has lost the revocation of a device that is down. */
   private static final class LostRevocation {
-    final SimulatedFleet fleet =
-        new SimulatedFleet(
-            1, YAML.replace("  - name: hub-a\n", "  - name: hub-a\n  - name: hub-b\n"));
+    final SimulatedFleet fleet = new SimulatedFleet(1, TWO_HUBS);
     final SimulatedMember hub = fleet.hub;
     final SimulatedMember otherHub = fleet.joinHub("hub-b");
     final SimulatedMember device = fleet.join("device", "device", Map.of());
@@ -219,23 +219,20 @@ class FleetRevocationsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"connected", "gone", "restarted", "revoked again"})
+  @ValueSource(strings = {"connected", "gone", "restarted", "killed at once", "revoked again"})
   void givenARevokedDeviceAtARestoredHub_whenTheRevocationReturns_thenItsAccessIsReported(
       String then) {
     var lost = new LostRevocation();
     lost.otherHub.kill();
-    if (then.equals("restarted")) {
-      lost.fleet.run(Duration.ofMinutes(1));
-    }
     lost.hub.start();
     lost.device.start();
     DocId forged = write(lost.device, "forged");
     lost.fleet.await("the hub has the write", () -> has(lost.hub, forged));
     if (!then.equals("connected")) {
       lost.device.stop();
-      lost.fleet.run(Duration.ofSeconds(10));
+      lost.fleet.run(Duration.ofSeconds(then.equals("killed at once") ? 0 : 10));
     }
-    if (then.equals("restarted")) {
+    if (then.equals("restarted") || then.equals("killed at once")) {
       lost.hub.kill();
       lost.hub.start();
     } else if (then.equals("revoked again")) {
@@ -258,21 +255,93 @@ class FleetRevocationsTest {
     assertThat(lost.hub.replication().warnings()).isEmpty();
   }
 
+  /** A fleet in which hub-b has revoked a device that is connected only to hub-a. */
+  private static final class CutOffHub {
+    final SimulatedFleet fleet = new SimulatedFleet(1, TWO_HUBS);
+    final SimulatedMember hub = fleet.hub;
+    final SimulatedMember otherHub = fleet.joinHub("hub-b");
+    final SimulatedMember device;
+
+    CutOffHub(Duration clockOffset) {
+      hub.setClockOffset(clockOffset);
+      fleet.network.part("device", "hub-b");
+      device = fleet.join("device", "device", Map.of());
+      write(device, "before");
+      fleet.run(Duration.ofSeconds(90));
+      fleet.network.part("hub-a", "hub-b");
+      otherHub.fleet().revoke("device", false, Confirmation.GIVEN);
+      fleet.run(Duration.ofSeconds(10));
+    }
+
+    void assertReportedAfterTheCut() {
+      fleet.network.join("hub-a", "hub-b");
+      fleet.run(Duration.ofMinutes(1));
+      for (SimulatedMember viewer : List.of(hub, otherHub)) {
+        assertThat(SimulatedFleet.find(viewer, "device").orElseThrow().findings())
+            .singleElement()
+            .asString()
+            .contains("after its revocation, it may have");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, -40, 40})
+  void givenAHubThatIsCutOffBriefly_whenARevokedDeviceWritesThere_thenTheWriteIsReported(
+      int clockOffsetSeconds) {
+    var cut = new CutOffHub(Duration.ofSeconds(clockOffsetSeconds));
+    DocId forged = write(cut.device, "forged");
+    cut.fleet.await("the hub has the write", () -> has(cut.hub, forged));
+
+    cut.assertReportedAfterTheCut();
+
+    assertThat(cut.hub.replication().warnings())
+        .flatExtracting(Warning::samples)
+        .containsExactly(forged.text());
+  }
+
   @Test
-  void givenHubsWhoseClocksDiffer_whenAConnectedDeviceIsRevoked_thenNoLateAccessIsReported() {
-    var fleet =
-        new SimulatedFleet(
-            1, YAML.replace("  - name: hub-a\n", "  - name: hub-a\n  - name: hub-b\n"));
-    SimulatedMember slowHub = fleet.joinHub("hub-b");
+  void givenARevokedDeviceThatOnlyReads_whenItsHubRestartsUninformed_thenItsAccessIsReported() {
+    var cut = new CutOffHub(Duration.ZERO);
+    cut.hub.kill();
+    cut.device.kill();
+    cut.hub.start();
+
+    cut.assertReportedAfterTheCut();
+
+    assertThat(cut.hub.replication().warnings()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {30, -30, 600})
+  void givenHubsWhoseClocksDiffer_whenAConnectedDeviceIsRevoked_thenNoLateAccessIsReported(
+      int clockOffsetSeconds) {
+    var fleet = new SimulatedFleet(1, TWO_HUBS);
+    SimulatedMember otherHub = fleet.joinHub("hub-b");
     fleet.join("device", "device", Map.of());
     fleet.run(Duration.ofMinutes(1));
-    fleet.hub.setClockOffset(Duration.ofSeconds(30));
+    fleet.hub.setClockOffset(Duration.ofSeconds(clockOffsetSeconds));
 
-    slowHub.fleet().revoke("device", false, Confirmation.GIVEN);
+    otherHub.fleet().revoke("device", false, Confirmation.GIVEN);
     fleet.awaitState(fleet.hub, "device", State.REVOKED);
     fleet.run(Duration.ofMinutes(1));
 
     assertThat(SimulatedFleet.find(fleet.hub, "device").orElseThrow().findings()).isEmpty();
+  }
+
+  @Test
+  void givenARecentRevocation_whenAHubJoins_thenNoLateAccessIsReported() {
+    var fleet = new SimulatedFleet(1, TWO_HUBS);
+    write(fleet.join("device", "device", Map.of()), "before");
+    fleet.run(Duration.ofSeconds(10));
+    fleet.hub.fleet().revoke("device", false, Confirmation.GIVEN);
+    fleet.run(Duration.ofSeconds(10));
+
+    SimulatedMember newHub = fleet.joinHub("hub-b");
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(SimulatedFleet.find(newHub, "device").orElseThrow().findings()).isEmpty();
+    assertThat(newHub.replication().warnings()).isEmpty();
   }
 
   @Test

@@ -81,9 +81,7 @@ public final class Inheritance {
 
   private Optional<CollectionVersion> writable(LogEntry entry) {
     DocId docId = entry.docId();
-    return view.transaction
-        .catalog()
-        .activeById(LoggedCollection.id(view.transaction, entry))
+    return LoggedCollection.active(view.transaction, entry)
         .filter(this::isInherited)
         .filter(
             it ->

@@ -291,9 +291,7 @@ public abstract sealed class PeerView permits OpenView, FleetView {
    * push.
    */
   public boolean mayCheckDelivery(LogEntry entry) {
-    return transaction
-        .catalog()
-        .activeById(LoggedCollection.id(transaction, entry))
+    return LoggedCollection.active(transaction, entry)
         .filter(it -> it.policy() == null || sharesRights())
         .filter(it -> (isExchanged(it) && receives(it)) || hasContributed(entry))
         .isPresent();

@@ -10,13 +10,13 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.LogBatch;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.problem.Cure;
@@ -52,9 +52,6 @@ import java.util.function.Consumer;
 public final class HubWrites {
   private static final byte[] KEY = {'e'};
   private static final Duration DELAY = Duration.ofMillis(250);
-
-  /** Number of entries that one run reads, and after which the position is stored at the latest. */
-  private static final int ENTRIES_MAX = 10_000;
 
   private final Database database;
   private final String self;
@@ -124,15 +121,10 @@ public final class HubWrites {
     List<Received> found = new ArrayList<>();
     List<LogEntry> candidates = new ArrayList<>();
     Set<String> signers = new LinkedHashSet<>();
-    long last = position;
-    int count = 0;
-    try (Transaction transaction = database.begin(true);
-        LogReader.Entries entries = transaction.log().after(last)) {
-      for (LogEntry entry = entries.next();
-          entry != null && count < ENTRIES_MAX;
-          entry = entries.next()) {
-        last = entry.seq();
-        count++;
+    LogBatch batch;
+    try (Transaction transaction = database.begin(true)) {
+      batch = LogBatch.read(transaction, position);
+      for (LogEntry entry : batch.entries()) {
         Optional.ofNullable(entry.signer()).ifPresent(signers::add);
         read(entry, transaction).ifPresent(found::add);
         if (ReplacedWrites.mayConcern(entry, self)) {
@@ -146,11 +138,14 @@ public final class HubWrites {
     database
         .read(transaction -> new ReplacedWrites(transaction, self, restoredSeq).find(candidates))
         .forEach(it -> warn(it.collection(), it.docId(), it.detail(), Cure.NONE));
-    position = last;
-    if (!found.isEmpty() || !candidates.isEmpty() || stored < 0 || last - stored >= ENTRIES_MAX) {
-      store(last);
+    position = batch.lastSeq();
+    if (!found.isEmpty()
+        || !candidates.isEmpty()
+        || stored < 0
+        || position - stored >= LogBatch.ENTRIES_MAX) {
+      store(position);
     }
-    return count < ENTRIES_MAX ? Outcome.DONE : Outcome.AGAIN;
+    return batch.isFull() ? Outcome.AGAIN : Outcome.DONE;
   }
 
   /**
@@ -181,9 +176,7 @@ public final class HubWrites {
     if (!isReturned && displaced.isEmpty()) {
       return Optional.empty();
     }
-    return transaction
-        .catalog()
-        .activeById(LoggedCollection.id(transaction, entry))
+    return LoggedCollection.active(transaction, entry)
         .map(
             collection ->
                 new Received(

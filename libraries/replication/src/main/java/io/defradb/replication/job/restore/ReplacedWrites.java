@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -52,7 +51,7 @@ record ReplacedWrites(Transaction transaction, String self, long restoredSeq) {
     Map<DocId, LogEntry> lastReturned = new LinkedHashMap<>();
     for (LogEntry entry : entries) {
       for (Conflict conflict : entry.conflicts()) {
-        collection(entry)
+        LoggedCollection.active(transaction, entry)
             .filter(it -> !it.isSecret(conflict.field()) && isDropped(it, entry, conflict))
             .ifPresent(it -> found.add(problem(it, entry, SUMMARIZED + conflict.field())));
       }
@@ -61,7 +60,7 @@ record ReplacedWrites(Transaction transaction, String self, long restoredSeq) {
       }
     }
     for (LogEntry entry : lastReturned.values()) {
-      collection(entry)
+      LoggedCollection.active(transaction, entry)
           .filter(it -> replacesNewWrite(it, entry))
           .ifPresent(it -> found.add(problem(it, entry, EQUAL)));
     }
@@ -121,10 +120,6 @@ record ReplacedWrites(Transaction transaction, String self, long restoredSeq) {
         .flatMap(it -> it.heads().stream())
         .flatMap(head -> commits.entry(head).stream())
         .toList();
-  }
-
-  private Optional<CollectionVersion> collection(LogEntry entry) {
-    return transaction.catalog().activeById(LoggedCollection.id(transaction, entry));
   }
 
   private static DocId docId(LogEntry entry) {
