@@ -126,6 +126,54 @@ class FleetAccountTest {
     awaitEntries("no_flow Reading 1");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAWithheldEditOfAnEndedFlow_whenItsPastIsCutOrTooLong_thenItStaysWithheld(
+      boolean isCut) {
+    DocId docId = createAndMoveOut(isCut);
+    update(north, "Reading", docId, "{'value':9}");
+    settle();
+
+    SimulatedFleet.apply(hub, YAML.replace(READING_FLOW, "direction: down"));
+    awaitEntries("no_flow Reading 1");
+    moveAround(hub, docId, isCut ? 0 : 1_010);
+    update(hub, "Reading", docId, "{'site':'north'}");
+
+    awaitEntries("no_flow Reading 1");
+  }
+
+  @Test
+  void givenADeliveredDocumentWhosePastIsTooLong_whenItIsDeletedOutside_thenThatIsWithheld() {
+    create(north, "Reading", "{'site':'stray'}");
+    DocId docId = createAndMoveOut(false);
+
+    moveAround(north, docId, 1_010);
+    north.replica().delete("Reading", docId);
+    settle();
+
+    assertThat(account().entries()).flatMap(AccountEntry::samples).contains(docId.text());
+  }
+
+  /** Delivers a reading and its move out of the filter. A cut removes the state before the move. */
+  private DocId createAndMoveOut(boolean isCut) {
+    if (isCut) {
+      SimulatedFleet.apply(hub, YAML + "retention: [{collection: Reading, keepHistory: 1}]");
+    }
+    DocId docId = create(north, "Reading", "{'site':'north'}");
+    List.of("west", "north", "west", "north", "south")
+        .forEach(site -> update(north, "Reading", docId, "{'site':'" + site + "'}"));
+    settle();
+    fleet.await(
+        "it has cut", () -> !isCut || north.retention().summaries().get(0).cutCommits() > 0);
+    settle();
+    return docId;
+  }
+
+  private static void moveAround(SimulatedMember node, DocId reading, int times) {
+    IntStream.range(0, times)
+        .forEach(i -> update(node, "Reading", reading, "{'site':'" + i + "'}"));
+  }
+
   @Test
   void givenMoreWithheldDocumentsThanAreNamed_whenSomeAreCorrected_thenTheCountStaysExact() {
     List<DocId> strays =

@@ -26,7 +26,9 @@ final class Departures {
   private record Key(DocumentFilter.Test test, DocId docId) {}
 
   /** The departure that was found when {@code newest} was the last entry of the log. */
-  private record Result(long newest, long departure) {}
+  private record Result(long newest, long departure) {
+    static final Result NONE = new Result(0, 0);
+  }
 
   /** Returns the entry's sequence number for a document that does not match; 0 if it never did. */
   long find(PastDocument document, DocumentFilter.Test test) {
@@ -37,7 +39,7 @@ final class Departures {
     }
     long newest = document.newestSeq();
     boolean isUsable = known != null && known.newest <= newest;
-    long departure = search(document, test, known != null && isUsable ? known : new Result(0, 0));
+    long departure = search(document, test, known != null && isUsable ? known : Result.NONE);
     if (document.isCut()) {
       return 0;
     }
@@ -50,10 +52,10 @@ final class Departures {
   }
 
   /**
-   * Returns whether the history proves that a document was outside a filter from before the entry
-   * {@code fromSeq} until the entry {@code toSeq}.
+   * Returns whether the history proves that a document has matched a filter at some time from just
+   * before the entry {@code fromSeq} until the entry {@code toSeq}.
    */
-  static boolean wasOutside(
+  static boolean wasInside(
       PastDocument document, DocumentFilter.Test test, long fromSeq, long toSeq) {
     boolean matches = test.predicate().test(document::value);
     while (document.lastChangeOfReadFields() > toSeq) {
@@ -63,8 +65,13 @@ final class Departures {
       }
       matches = test.predicate().test(document::value);
     }
-    return !matches
-        && search(document, test, new Result(0, 0)) < fromSeq
+    return (matches || search(document, test, Result.NONE) >= fromSeq) && !document.isCut();
+  }
+
+  /** Returns whether the history proves that a document has never matched a filter. */
+  static boolean wasNeverInside(PastDocument document, DocumentFilter.Test test) {
+    return !test.predicate().test(document::value)
+        && search(document, test, Result.NONE) == 0
         && !document.isCut()
         && document.countUndone() <= BLOCKS_MAX;
   }

@@ -51,10 +51,16 @@ record FilteredScope(
   @Override
   public boolean wasShared(DocId docId, long seq, long endSeq) {
     return seq <= lastSharedSeq(docId)
-        && find(docId)
-            .map(document -> new PastDocument(transaction, collection, document))
-            .filter(document -> Departures.wasOutside(document, test, seq, endSeq))
-            .isEmpty();
+        && past(docId).filter(it -> Departures.wasInside(it, test, seq, endSeq)).isPresent();
+  }
+
+  @Override
+  public boolean wasNeverShared(DocId docId) {
+    return past(docId).filter(it -> Departures.wasNeverInside(it, test)).isPresent();
+  }
+
+  private Optional<PastDocument> past(DocId docId) {
+    return find(docId).map(document -> new PastDocument(transaction, collection, document));
   }
 
   @Override

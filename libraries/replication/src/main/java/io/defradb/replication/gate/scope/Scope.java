@@ -33,9 +33,15 @@ public interface Scope {
 
   /**
    * Returns whether the commit at a log position was shared when the log ended at the later {@code
-   * endSeq}. If the history no longer shows that, the current state decides.
+   * endSeq}. It returns false if the history is cut or too long to show that.
    */
   boolean wasShared(DocId docId, long seq, long endSeq);
+
+  /**
+   * Returns whether no version of a document was shared. It returns false if the history is cut or
+   * too long to show that.
+   */
+  boolean wasNeverShared(DocId docId);
 
   /** Returns the newest shared commits of a document, given its current heads. */
   List<Cid> sharedHeads(DocId docId, List<Cid> heads);

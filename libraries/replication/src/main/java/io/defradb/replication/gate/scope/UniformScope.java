@@ -33,6 +33,11 @@ record UniformScope(boolean isShared) implements Scope {
   }
 
   @Override
+  public boolean wasNeverShared(DocId docId) {
+    return !isShared;
+  }
+
+  @Override
   public List<Cid> sharedHeads(DocId docId, List<Cid> heads) {
     return isShared ? heads : List.of();
   }

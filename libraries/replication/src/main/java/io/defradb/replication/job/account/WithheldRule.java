@@ -125,7 +125,7 @@ final class WithheldRule {
     }
     StoredDocument document =
         transaction.documents(Principal.NODE).get(collection, docId, true).orElse(null);
-    if (document == null || (document.isDeleted() && isUnknownToPeers(docId, sharedSeq))) {
+    if (document == null || (document.isDeleted() && isUnknownToPeers(docId))) {
       return Optional.empty();
     }
     if (syncBacklog != null && syncBacklog.isSentOutsideFilter(collection, document, seq)) {
@@ -160,9 +160,9 @@ final class WithheldRule {
   }
 
   /** Returns whether this node has created a document, and has sent nothing of it. */
-  private boolean isUnknownToPeers(DocId docId, long sharedSeq) {
+  private boolean isUnknownToPeers(DocId docId) {
     CommitReader commits = transaction.commits();
-    return sharedSeq == 0
+    return scope.wasNeverShared(docId)
         && commits
             .tip(collection, docId)
             .flatMap(tip -> new OwnCommits(commits).creation(tip.heads()))
