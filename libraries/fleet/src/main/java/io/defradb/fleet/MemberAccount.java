@@ -16,7 +16,8 @@ import java.util.Set;
  * @param warnings the warnings about documents that it has received
  * @param omittedEntries the number of further entries, which did not fit into the report
  * @param omittedWarnings the number of further warnings
- * @param behind for how long a device has lacked changes that flow down to it
+ * @param behind for how long a device has lacked changes that flow down to it. It has a minute more
+ *     until the device has caught up after a start or a change of its flows
  * @param source the name of the hub from which a device receives changes; empty if it has no link
  *     or no choice of hubs
  * @param hubsBehind the peer IDs of the other hubs for which a change of this hub is overdue

@@ -4,6 +4,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.event.EventBus;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.rollout.ManagedNames;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -44,7 +45,11 @@ public final class Flows implements AutoCloseable {
   /** A connection times out after about this time without data, in which changes can wait. */
   private static final Duration SILENCE = Duration.ofMinutes(1);
 
+  /** A device cannot tell how long changes had waited before its start, or before a new flow. */
+  private static final Duration UNKNOWN_WAIT = MemberAccount.OVERDUE.plusSeconds(1);
+
   private final LinkServices services;
+  private final Runnable onCaughtUp;
   private final FlowContext context;
   private final EventBus.Subscription subscription;
   private final Task changes;
@@ -65,6 +70,9 @@ public final class Flows implements AutoCloseable {
   /** When the member last had all changes of its hubs, by the event loop's clock. */
   private volatile long caughtUpNanos;
 
+  /** The filters of the flows down with which the member has last caught up. */
+  private volatile Map<String, String> caughtUpFilters = Map.of();
+
   /**
    * The progress of the exchange over a connection to a hub.
    *
@@ -75,17 +83,26 @@ public final class Flows implements AutoCloseable {
   public record HubLink(Connection connection, long completedRound) {}
 
   private record Links(
-      FlowPlan plan, List<HubLink> open, boolean isCaughtUp, List<SyncProblem> problems) {
-    static final Links NONE = new Links(FlowPlan.NONE, List.of(), false, List.of());
+      FlowPlan plan,
+      List<HubLink> open,
+      boolean isCaughtUp,
+      Duration lag,
+      List<SyncProblem> problems) {
+    static final Links NONE = new Links(FlowPlan.NONE, List.of(), false, Duration.ZERO, List.of());
 
     List<PeerId> connected() {
       return open.stream().map(link -> link.connection().remotePeer()).toList();
     }
   }
 
-  /** Creates no link before the first {@link #update}. */
-  public Flows(LinkServices services) {
+  /**
+   * Creates no link before the first {@link #update}.
+   *
+   * @param onCaughtUp is called when {@link #behind} ceases to be overdue. It must not block
+   */
+  public Flows(LinkServices services, Runnable onCaughtUp) {
     this.services = services;
+    this.onCaughtUp = onCaughtUp;
     this.caughtUpNanos = services.host().loop().nanoTime();
     this.context =
         new FlowContext(
@@ -182,16 +199,25 @@ public final class Flows implements AutoCloseable {
     if (!connected.containsAll(links.connected())) {
       context.tasks().execute(() -> context.pushes().suspendExcept(links.connected()));
     }
+    boolean wasOverdue = MemberAccount.isOverdue(behind());
     if (links.isCaughtUp) {
       boolean wasSilent = selectors.values().stream().anyMatch(HubSelector::hasTimedOut);
-      caughtUpNanos = services.host().loop().nanoTime() - (wasSilent ? SILENCE.toNanos() : 0);
+      caughtUpNanos =
+          services.host().loop().nanoTime() - (wasSilent ? SILENCE : links.lag).toNanos();
     }
     links =
         new Links(
             plan,
             sessions.stream().map(HubSession::link).toList(),
             !sessions.isEmpty() && sessions.stream().allMatch(HubSession::isCaughtUp),
+            sessions.stream().map(HubSession::lag).findFirst().orElse(Duration.ZERO),
             selectors.values().stream().flatMap(selector -> selector.problems().stream()).toList());
+    if (links.isCaughtUp) {
+      caughtUpFilters = plan.pulled();
+    }
+    if (wasOverdue && !MemberAccount.isOverdue(behind())) {
+      onCaughtUp.run();
+    }
     onChange.run();
   }
 
@@ -244,13 +270,20 @@ public final class Flows implements AutoCloseable {
 
   /**
    * Returns for how long a device has not had all changes that flow down to it; zero if it has
-   * them. Hubs push to each other, so their backlogs show whether one is behind. Does not block.
+   * them. The time is overdue until the device has caught up once with its current flows. Hubs push
+   * to each other, so their backlogs show whether one is behind. Does not block.
    */
   public Duration behind() {
     FlowPlan current = newest;
-    return links.isCaughtUp || current.linksAll() || current.pulled().isEmpty()
-        ? Duration.ZERO
-        : Duration.ofNanos(services.host().loop().nanoTime() - caughtUpNanos);
+    if (current.linksAll() || current.pulled().isEmpty()) {
+      return Duration.ZERO;
+    }
+    Links now = links;
+    Duration known =
+        now.isCaughtUp
+            ? now.lag
+            : Duration.ofNanos(services.host().loop().nanoTime() - caughtUpNanos);
+    return current.pulled().equals(caughtUpFilters) ? known : known.plus(UNKNOWN_WAIT);
   }
 
   /** On a hub, returns the other hubs that lack a change from before a time. Reads the store. */

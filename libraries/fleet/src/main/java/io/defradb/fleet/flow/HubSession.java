@@ -18,6 +18,7 @@ import io.defradb.schedule.TaskScope;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -26,6 +27,9 @@ import java.util.function.Consumer;
 final class HubSession implements FollowerListener {
   private static final LogFollower.Polling POLLING =
       new LogFollower.Polling(PullRequest.WAIT_MAX, true);
+
+  /** Changes that the hub gets while a page is fetched for longer count as waiting since then. */
+  private static final Duration SLOW_PAGE = Duration.ofSeconds(5);
 
   final PeerAddresses hub;
   final Connection connection;
@@ -43,6 +47,12 @@ final class HubSession implements FollowerListener {
   private boolean isCaughtUp;
   private boolean hasResetOthers;
   private long completedRound;
+
+  /** The session's age when the current page was listed. */
+  private Duration listedAge = Duration.ZERO;
+
+  private Map<String, String> listedFilters = Map.of();
+  private Duration lag = Duration.ZERO;
 
   HubSession(
       FlowContext context,
@@ -139,7 +149,14 @@ final class HubSession implements FollowerListener {
   }
 
   boolean isCaughtUp() {
-    return isCaughtUp && delivery.isComplete();
+    return isCaughtUp
+        && delivery.isComplete()
+        && listedFilters.equals(context.plan().get().pulled());
+  }
+
+  /** Returns for how long changes may have waited behind the last page. */
+  Duration lag() {
+    return lag;
   }
 
   List<SyncProblem> problems() {
@@ -180,6 +197,8 @@ final class HubSession implements FollowerListener {
 
   @Override
   public void listed(List<FollowedCollection> collections, PullPage page) {
+    listedAge = age();
+    listedFilters = context.plan().get().pulled();
     Set<String> before = acceptedIds;
     acceptedIds = new TreeSet<>();
     for (int i = 0; i < collections.size(); i++) {
@@ -239,6 +258,11 @@ final class HubSession implements FollowerListener {
     isCaughtUp = !page.isMore() && failures.isEmpty();
     if (isCaughtUp) {
       completedRound = round;
+      Duration fetching = age().minus(listedAge);
+      lag = fetching.compareTo(SLOW_PAGE) > 0 ? fetching : Duration.ZERO;
+      if (!lag.isZero()) { // the next request must not wait, because its response ends the lag
+        follower.wake(context.round().getAsLong());
+      }
     }
     context.onChange().run();
     return !found.isEmpty();

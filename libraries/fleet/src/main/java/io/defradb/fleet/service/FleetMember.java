@@ -85,7 +85,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     enrolment =
         new Enrolment(
             records, store, membership.registry(), rootKey, links.clock(), links.random());
-    flows = new Flows(links);
+    flows = new Flows(links, this::queueUpdate);
     follower = new DescriptionFollower(records, store, links, flows, rollout);
     hello = new HelloProtocol(membership, enrolment, links.random().nextLong());
     links.accounting().followRevocation(hello::isSelfRevoked);

@@ -47,7 +47,8 @@ record Health(State state, @Nullable MemberReport report, List<String> findings)
     if (isConnected) {
       findings.addAll(delays);
       if (account != null && MemberAccount.isOverdue(account.behind())) {
-        findings.add("it has not received all changes of its hub for over a minute");
+        findings.add(
+            "it has not received all changes of its hub for over a minute, or since its start or a change of its flows");
       }
     }
     boolean isLagging =

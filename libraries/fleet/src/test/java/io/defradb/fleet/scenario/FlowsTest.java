@@ -97,7 +97,7 @@ class FlowsTest {
               random);
       host.removeHandler(ExchangeProtocol.ID); // it would hide a loss
       services.listen();
-      flows = new Flows(services.links());
+      flows = new Flows(services.links(), () -> {});
     }
 
     void plan(
