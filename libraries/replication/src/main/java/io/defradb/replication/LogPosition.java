@@ -23,8 +23,14 @@ public final class LogPosition {
     long seq =
         position.length() < Long.BYTES ? 0 : ByteBuffer.wrap(position.unsafeArray()).getLong();
     boolean isRemoved = seq > 0 && log.entry(seq).isEmpty();
-    boolean isKnown = isRemoved ? seq < log.newestSeq() : after(seq, log).equals(position);
+    boolean isKnown =
+        isRemoved ? wasInLog(seq, time(position), log) : after(seq, log).equals(position);
     return isKnown ? seq : 0;
+  }
+
+  /** A position has no time if its entry was already removed when the position was made. */
+  private static boolean wasInLog(long seq, Instant time, LogReader log) {
+    return seq < log.newestSeq() && (time.equals(Instant.EPOCH) || !log.isOfOtherCopy(seq, time));
   }
 
   /** Returns the time of a position's entry by the clock of its node; the epoch if it has none. */

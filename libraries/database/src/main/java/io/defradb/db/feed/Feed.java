@@ -85,7 +85,7 @@ public final class Feed {
       Start.After place =
           start instanceof Start.After after ? after : new Start.After(log.newestSeq());
       Instant time = log.entry(place.seq()).map(LogEntry::time).orElse(null);
-      long since = checked(place, time, query.needsImages(), log);
+      long since = checked(place, query.needsImages(), log);
       if (place.seq() == 0 && !query.needsImages()) {
         since = Math.max(since, FeedFloors.of(transaction, query.collections()));
       }
@@ -95,18 +95,13 @@ public final class Feed {
     }
   }
 
-  /**
-   * Checks the position and returns it.
-   *
-   * @param time of this node's entry with that number; {@code null}: it does not exist
-   */
-  private long checked(
-      Start.After place, @Nullable Instant time, boolean needsImages, LogReader log) {
+  /** Checks the position and returns it. */
+  private long checked(Start.After place, boolean needsImages, LogReader log) {
     long since = place.seq();
     long oldest = log.oldestSeq();
     long newest = log.newestSeq();
     requireReached(since, oldest, newest);
-    if (time != null && place.time() != null && !time.equals(place.time())) {
+    if (place.time() != null && log.isOfOtherCopy(since, place.time())) {
       throw new FeedGoneException(
           "the node was restored from an older backup, and reuses sequence numbers",
           state.feedId(),
@@ -157,7 +152,7 @@ public final class Feed {
     if (place.seq() > FeedOrigins.read(transaction.local()).getOrDefault(feedId, -1L)) {
       requireFeed(feedId, log);
     }
-    checked(place, log.entry(place.seq()).map(LogEntry::time).orElse(null), false, log);
+    checked(place, false, log);
   }
 
   /**
@@ -287,10 +282,7 @@ public final class Feed {
       requireReached(seq - 1, log.oldestSeq(), log.newestSeq());
       if (report != null) {
         requireReached(Math.max(report.lastSeq(), read.seq()), log.oldestSeq(), log.newestSeq());
-        if (read.time() != null
-            && log.entry(read.seq())
-                .filter(entry -> !entry.time().equals(read.time()))
-                .isPresent()) {
+        if (read.time() != null && log.isOfOtherCopy(read.seq(), read.time())) {
           throw new FeedGoneException(
               "the consumer has read another copy of this node",
               feedId,

@@ -3,6 +3,8 @@ package io.defradb.db.log;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * snapshot. The caller closes the snapshot. Not thread-safe.
  */
 public final class LogReader {
+  /** The tolerated time by which an entry of a concurrent transaction is newer than a later one. */
+  private static final Duration DISORDER_MAX = Duration.ofSeconds(1);
+
   private final Snapshot snapshot;
 
   public LogReader(Snapshot snapshot) {
@@ -43,6 +48,24 @@ public final class LogReader {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns whether the entry that a reader has seen belongs to another copy of this log, as after
+   * a restore. If this log has removed the entry with that number, the entry before it decides.
+   */
+  public boolean isOfOtherCopy(long seq, Instant time) {
+    return entry(seq)
+        .map(entry -> !entry.time().equals(time))
+        .or(() -> previous(seq).map(entry -> entry.time().minus(DISORDER_MAX).isAfter(time)))
+        .orElse(false);
+  }
+
+  private Optional<LogEntry> previous(long seq) {
+    var earlier = new KeyRange(LogKeys.seq(0), LogKeys.seq(seq));
+    try (Cursor cursor = snapshot.cursor(LogKeys.ENTRIES, earlier, true)) {
+      return cursor.next() ? entry(LogKeys.seq(cursor.key())) : Optional.empty();
+    }
   }
 
   private List<LogEntry> entries(long seq) {

@@ -10,6 +10,7 @@ import io.defradb.db.feed.FeedQuery.Part;
 import io.defradb.db.feed.FeedReader.Stop;
 import io.defradb.db.feed.LogDatabase.Change;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogKeys;
 import io.defradb.db.log.Origin;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
@@ -272,6 +273,23 @@ class FeedTest {
     assertThat(sheet.seqs).containsExactly(2L);
     assertThat(reader.lastTime()).isEqualTo(START);
     assertThatThrownBy(() -> openAt(new Feed.Start.After(1, START.minusNanos(1000))))
+        .isInstanceOf(FeedGoneException.class)
+        .hasMessageContaining("the node was restored from an older backup");
+  }
+
+  @Test
+  void givenARemovedEntry_whenAnEarlierEntryIsNewerThanThePosition_thenThePositionIsGone() {
+    append(change("User", "bae-1", 1));
+    append(change("User", "bae-2", 2));
+    append(change("User", "bae-3", 3));
+    database.store.write(new WriteBatch().delete(LogKeys.ENTRIES, LogKeys.seq(2)), Durability.SYNC);
+
+    for (Instant time : List.of(START.plusSeconds(60), START.minusMillis(500))) {
+      var sheet = new Sheet(10);
+      openAt(new Feed.Start.After(2, time)).read(sheet, 10);
+      assertThat(sheet.seqs).containsExactly(3L);
+    }
+    assertThatThrownBy(() -> openAt(new Feed.Start.After(2, START.minusSeconds(2))))
         .isInstanceOf(FeedGoneException.class)
         .hasMessageContaining("the node was restored from an older backup");
   }
