@@ -10,6 +10,7 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitAdmission;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.MergeOutcome;
 import io.defradb.db.OfferedCommit;
 import io.defradb.db.OfferedCommits;
 import io.defradb.db.Transaction;
@@ -27,6 +28,7 @@ import io.defradb.db.summary.SummaryRequest;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
@@ -578,11 +580,52 @@ class RestoredKeeperTest extends RetentionNodes {
             List.of(),
             Map.of());
     List<OfferedCommit> judged = new ArrayList<>();
+
+    mergeAtHub(READING, docId, summary, blocks, judged);
+
+    assertThat(judged).hasSize(isForged ? 2 : 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenASenderWithoutRights_whenItsSummaryLacksAFieldBlock_thenItIsRejected(
+      boolean lacksBlock) {
+    String type = ProtectedNotes.COLLECTION;
+    DocId note =
+        edge.replica()
+            .create(ProtectedNotes.OWNER, type, "{\"text\":\"a\"}", EncryptionChoice.NONE);
+    run(5);
+    edge.replica().update(ProtectedNotes.OWNER, type, note, "{\"text\":\"b\"}");
+    Cid head =
+        edge.replica()
+            .database()
+            .read(it -> it.commits().compositeHeads(note))
+            .orElseThrow()
+            .get(0);
+    Map<Cid, Bytes> blocks = new HashMap<>(edge.replica().below(head));
+    blocks.put(head, edge.replica().raw(head));
+    if (lacksBlock) {
+      blocks.remove(BlockCodec.decode(blocks.get(head).unsafeArray()).links().get(0).cid());
+    }
+    var summary =
+        new DocumentSummary(true, List.of(head), Map.of(), List.of(head), List.of(), Map.of());
+
+    assertThat(mergeAtHub(type, note, summary, blocks, new ArrayList<>()))
+        .isInstanceOf(lacksBlock ? MergeOutcome.Refused.class : MergeOutcome.Applied.class);
+  }
+
+  /** Merges a summary for whose commits the authors have the rights, and the sender has none. */
+  private MergeOutcome mergeAtHub(
+      String type,
+      DocId document,
+      DocumentSummary summary,
+      Map<Cid, Bytes> blocks,
+      List<OfferedCommit> judged) {
     var admission =
         new CommitAdmission() {
           @Override
           public boolean isAuthorized(OfferedCommit commit) {
-            return true;
+            return !commit.block().links().isEmpty(); // the sender's own claim has no links
           }
 
           @Override
@@ -601,10 +644,10 @@ class RestoredKeeperTest extends RetentionNodes {
 
     try (Transaction transaction =
         hub.replica().database().begin(new Origin.Remote(edge.id().toString()))) {
-      CollectionVersion collection = transaction.catalog().requireByName(READING);
-      transaction.merger().mergeSummary(collection, docId, summary, blocks, admission, () -> {});
+      CollectionVersion collection = transaction.catalog().requireByName(type);
+      return transaction
+          .merger()
+          .mergeSummary(collection, document, summary, blocks, admission, () -> {});
     }
-
-    assertThat(judged).hasSize(isForged ? 2 : 1);
   }
 }
