@@ -78,6 +78,10 @@ public enum Reason {
       State.LOST,
       "This node has evicted the documents, and their markers have expired. The keepers have lost"
           + " later documents, so they may lack these, too. Look for them on a keeper."),
+  SENDER_EVICTED(
+      State.LOST,
+      "A peer has evicted the documents before this node had fetched their last changes, so this"
+          + " node lacks them or shows an older state. Take them from Kafka or the peer's keepers."),
   PARTLY_RETURNED(
       State.WITHHELD,
       "Only a part of the history of these evicted documents has returned, so they show an older"

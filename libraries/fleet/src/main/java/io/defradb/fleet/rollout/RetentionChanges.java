@@ -4,6 +4,7 @@ import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Definitions;
+import io.defradb.fleet.description.Flow;
 import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.Layout;
 import io.defradb.fleet.description.RetentionRule;
@@ -11,6 +12,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Fits the retention rules of a file to those that the members already follow.
@@ -42,8 +44,29 @@ record RetentionChanges(List<RetentionRule> before) {
         .values();
   }
 
-  /** Names the collections that devices remove after one of several hubs has confirmed them. */
+  /** Names the collections whose rules can lose data. */
   static List<String> warnings(Layout layout) {
+    return Stream.concat(confirmedByOneHub(layout), evictedByHubsAndSentDown(layout)).toList();
+  }
+
+  private static Stream<String> evictedByHubsAndSentDown(Layout layout) {
+    return layout.retention().stream()
+        .filter(rule -> rule.role().equals(Hub.ROLE) && rule.sample(0).evicts())
+        .map(RetentionRule::collection)
+        .distinct()
+        .filter(
+            collection ->
+                layout.flows().stream()
+                    .anyMatch(
+                        it -> it.collection().equals(collection) && it.kind() != Flow.Kind.UP))
+        .map(
+            collection ->
+                "Hubs evict "
+                    + collection
+                    + ", which flows down. A device that is offline until the eviction misses the changes of a document, and its status does not show that. Keep the documents for longer than any outage.");
+  }
+
+  private static Stream<String> confirmedByOneHub(Layout layout) {
     return layout.retention().stream()
         .filter(rule -> rule.needsOneHubByDefault() && Collections.max(groupSizes(layout)) > 1)
         .map(RetentionRule::collection)
@@ -52,8 +75,7 @@ record RetentionChanges(List<RetentionRule> before) {
             collection ->
                 "Devices evict or cut "
                     + collection
-                    + " as soon as one hub has confirmed it, so the death of that hub can lose data. Add `confirmations: 2` to its retention rules, or `confirmations: 1` to accept this.")
-        .toList();
+                    + " as soon as one hub has confirmed it, so the death of that hub can lose data. Add `confirmations: 2` to its retention rules, or `confirmations: 1` to accept this.");
   }
 
   /**

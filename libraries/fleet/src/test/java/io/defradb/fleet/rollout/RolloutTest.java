@@ -118,6 +118,21 @@ class RolloutTest {
     assertThatThrownBy(() -> hub.prepare(yaml)).hasMessageContaining(cause);
   }
 
+  @ParameterizedTest
+  @CsvSource({"down, evictAfter: 1d, 1", "up, evictAfter: 1d, 0", "down, keepHistory: 3, 0"})
+  void givenARuleForHubs_whenPrepared_thenThePlanWarnsOnlyIfTheyEvictWhatFlowsDown(
+      String direction, String limit, int warnings) {
+    String yaml =
+        file("type A { x: Int }")
+            + "flows: [{collection: A, direction: %s}]\n".formatted(direction)
+            + "retention: [{collection: A, role: hub, %s, connector: c, acceptLimits: true}]"
+                .formatted(limit);
+
+    assertThat(hub.prepare(yaml).plan().warnings())
+        .hasSize(warnings)
+        .allMatch(it -> it.startsWith("Hubs evict A"));
+  }
+
   @Test
   void givenManyRollouts_whenMembersApplyOnlyTheLast_thenTheyHaveTheTypesOfTheHub() {
     String b =

@@ -6,7 +6,10 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.job.retention.MissedDepartures;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -22,14 +25,37 @@ class MissedDeparturesTest {
       retention: [{collection: Task, evictAfter: 10s}]
       """;
 
-  @Test
-  void givenAnEvictedDocumentThatTheHubHasMoved_whenFetchedByFilter_thenItReturnsWithTheMove() {
-    var fleet = new SimulatedFleet(1, YAML, true);
-    SimulatedMember device = fleet.join("pump", "", Map.of());
+  private final SimulatedFleet fleet = new SimulatedFleet(1, YAML, true);
+  private final SimulatedMember device = fleet.join("pump", "", Map.of());
+
+  private DocId moveEvicted() {
     DocId docId = device.replica().create("Task", "{\"state\":\"open\"}", EncryptionChoice.NONE);
     fleet.await("it is evicted", () -> device.replica().state().get("Task").isEmpty());
     fleet.hub.replica().update("Task", docId, "{\"state\":\"closed\"}");
     fleet.run(Duration.ofSeconds(5));
+    return docId;
+  }
+
+  @Test
+  void givenARequestThatHasEndedAfterTheReturn_whenItIsRepeated_thenTheMoveArrives() {
+    List<DocId> docIds = List.of(moveEvicted());
+    CollectionVersion tasks =
+        device.replica().database().read(it -> it.catalog().requireByName("Task"));
+    var first = device.returns().bringBackOwn(tasks, docIds).toCompletableFuture();
+    fleet.await("it has returned", first::isDone);
+    assertThat(device.replica().state().get("Task").toString()).contains("open");
+
+    var second =
+        new MissedDepartures(device.returns(), tasks).bringBack(docIds).toCompletableFuture();
+    fleet.await("the request has ended", second::isDone);
+
+    assertThat(second).isCompletedWithValue(List.of());
+    assertThat(device.replica().state()).isEqualTo(fleet.hub.replica().state());
+  }
+
+  @Test
+  void givenAnEvictedDocumentThatTheHubHasMoved_whenFetchedByFilter_thenItReturnsWithTheMove() {
+    moveEvicted();
 
     CompletableFuture<Long> count =
         device.replication().syncMatching("Task", "{\"state\":{\"_eq\":\"closed\"}}");

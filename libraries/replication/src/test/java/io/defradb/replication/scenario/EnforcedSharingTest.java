@@ -215,10 +215,10 @@ class EnforcedSharingTest {
     notes.run(2);
 
     assertThat(
-            notes.hosts.await(
-                client.heads(
-                    new PullRequest.Heads(
-                        hub.replica().collectionId("Note"), List.of(docId, other)))))
+            notes
+                .hosts
+                .await(client.heads(hub.replica().collectionId("Note"), List.of(docId, other)))
+                .offered())
         .containsExactly(new ChainHeads(docId, List.of(moved)));
     for (PeerWay way : PeerWay.values()) {
       way.deliver(hub, peer, docId);

@@ -69,7 +69,7 @@ class PullAccessTest {
 
     assertThat(first.parts().get(0).matching()).hasSize(expected);
     assertThat(hosts.await(changes(first.position())).parts().get(0).others()).hasSize(expected);
-    assertThat(hosts.await(client.heads(new PullRequest.Heads(collectionId, List.of(pair.docId)))))
+    assertThat(hosts.await(client.heads(collectionId, List.of(pair.docId))).offered())
         .hasSize(expected);
   }
 

@@ -38,6 +38,7 @@ import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.job.provider.BlockProviders;
+import io.defradb.replication.job.retention.DocumentReturns;
 import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.identity.ClonedPeers;
 import io.defradb.replication.protocol.push.PushLog;
@@ -325,6 +326,10 @@ public class SimulatedNode {
 
   public Replication replication() {
     return running().services.replication();
+  }
+
+  public DocumentReturns returns() {
+    return running().services.links().returns();
   }
 
   public NetworkHost host() {

@@ -1,7 +1,6 @@
 package io.defradb.replication.gate.changes;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.log.ByteSink;
 import io.defradb.event.EventBus;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.Host;
@@ -10,7 +9,6 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Sha256;
 import io.defradb.replication.gate.Gate;
 import io.defradb.replication.gate.PeerAccess;
-import io.defradb.replication.gate.digest.ChainCodec;
 import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.schedule.Scheduler;
 import java.nio.ByteBuffer;
@@ -89,12 +87,7 @@ public final class ChangeReader implements AutoCloseable {
       return caller.read(view -> CheckResult.of(check, instance, view).encode());
     }
     return caller.readAs(
-        principal,
-        view -> {
-          var out = new ByteSink();
-          ChainCodec.write(out, reader.heads(view, (PullRequest.Heads) request));
-          return Bytes.wrap(out.toBytes());
-        });
+        principal, view -> reader.heads(view, (PullRequest.Heads) request).encode());
   }
 
   /** Reads and waits in turns, until there are news for the client or the deadline has passed. */

@@ -25,6 +25,7 @@ final class ListedCollection {
   private final CollectionVersion collection;
   private final Scope scope;
   private final Predicate<DocId> isVisible;
+  private final Predicate<DocId> mayKnowRemoved;
   private final List<Scope> filters;
   private final Map<DocId, ChainHeads> matching = new LinkedHashMap<>();
   private final Map<DocId, ChainHeads> others = new LinkedHashMap<>();
@@ -37,6 +38,7 @@ final class ListedCollection {
     this.collection = collection;
     this.scope = view.scope(collection.collectionId());
     this.isVisible = listing.isVisible().and(listing.isListed());
+    this.mayKnowRemoved = docId -> view.mayKnowRemoved(collection, docId);
     this.filters = filters;
   }
 
@@ -84,13 +86,19 @@ final class ListedCollection {
     }
   }
 
-  /** Returns the heads of the visible documents among those named, whether or not they match. */
-  List<ChainHeads> headsOf(List<DocId> docIds) {
-    return docIds.stream()
-        .filter(isVisible)
-        .map(docId -> new ChainHeads(docId, heads(docId)))
-        .filter(chain -> !chain.heads().isEmpty())
-        .toList();
+  /** Describes the visible documents among those named, whether or not they match. */
+  HeadsResult headsOf(List<DocId> docIds) {
+    return new HeadsResult(
+        docIds.stream()
+            .filter(isVisible)
+            .map(docId -> new ChainHeads(docId, heads(docId)))
+            .filter(chain -> !chain.heads().isEmpty())
+            .toList(),
+        docIds.stream().filter(this::isEvicted).filter(mayKnowRemoved).toList());
+  }
+
+  private boolean isEvicted(DocId docId) {
+    return transaction.markers().of(collection.collectionId(), docId).eviction() != null;
   }
 
   PullPage.Part toPart(boolean isAccepted) {

@@ -34,10 +34,10 @@ record PageReader(Database database, Views views, FlowPacer pacer) {
         .anyMatch(collection -> collection.policy() != null);
   }
 
-  List<ChainHeads> heads(PeerView view, PullRequest.Heads request) {
+  HeadsResult heads(PeerView view, PullRequest.Heads request) {
     ListedCollection list =
         new PageSelection(view, views.scopes(), request.selections()).list(request.collectionId());
-    return list == null ? List.of() : list.headsOf(request.docIds());
+    return list == null ? HeadsResult.EMPTY : list.headsOf(request.docIds());
   }
 
   Paced changes(

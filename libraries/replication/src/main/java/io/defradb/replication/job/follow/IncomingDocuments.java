@@ -1,12 +1,16 @@
 package io.defradb.replication.job.follow;
 
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.Problem;
+import io.defradb.replication.gate.changes.HeadsResult;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.schema.CollectionVersion;
@@ -14,6 +18,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
@@ -54,13 +59,7 @@ public final class IncomingDocuments {
   /** Fetches and merges the heads that this database lacks, and returns whether it lacked any. */
   public CompletionStage<Boolean> fetch(CollectionVersion collection, List<ChainHeads> listed) {
     listed.forEach(chain -> failed.remove(new Key(collection.collectionId(), chain.docId())));
-    List<ChainHeads> missing;
-    try (Transaction transaction = database.begin(true)) {
-      missing =
-          listed.stream()
-              .filter(chain -> !chain.heads().stream().allMatch(transaction.merger()::isApplied))
-              .toList();
-    }
+    List<ChainHeads> missing = missing(listed);
     if (missing.isEmpty()) {
       return CompletableFuture.completedFuture(false);
     }
@@ -72,6 +71,14 @@ public final class IncomingDocuments {
               addFailures(collection, missing, results);
               return true;
             });
+  }
+
+  private List<ChainHeads> missing(List<ChainHeads> listed) {
+    try (Transaction transaction = database.begin(true)) {
+      return listed.stream()
+          .filter(chain -> !chain.heads().stream().allMatch(transaction.merger()::isApplied))
+          .toList();
+    }
   }
 
   private void addFailures(
@@ -115,11 +122,24 @@ public final class IncomingDocuments {
         .toList();
   }
 
-  /** Gives failed documents the heads that the peer offers now, and forgets those without any. */
-  void update(CollectionVersion collection, List<DocId> docIds, List<ChainHeads> offered) {
+  /**
+   * Gives the {@link #failedDocuments} the heads that the peer offers now, and forgets those
+   * without any. The account gets those whose changes the peer has evicted.
+   */
+  void update(CollectionVersion collection, HeadsResult current) {
     Map<DocId, ChainHeads> chains = new HashMap<>();
-    offered.forEach(chain -> chains.put(chain.docId(), chain));
-    for (DocId docId : docIds) {
+    current.offered().forEach(chain -> chains.put(chain.docId(), chain));
+    Set<DocId> evicted = Set.copyOf(current.evicted());
+    List<DocId> lost =
+        missing(failedChains(collection).toList()).stream()
+            .map(ChainHeads::docId)
+            .filter(docId -> evicted.contains(docId) && !chains.containsKey(docId))
+            .toList();
+    if (!lost.isEmpty()) {
+      ConflictRetry.OWN.commit(
+          database, it -> new AccountStore(it).add(Reason.SENDER_EVICTED, collection.name(), lost));
+    }
+    for (DocId docId : failedDocuments(collection)) {
       ChainHeads chain = chains.get(docId);
       failed.computeIfPresent(
           new Key(collection.collectionId(), docId),

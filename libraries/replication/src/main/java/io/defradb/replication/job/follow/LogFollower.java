@@ -123,29 +123,20 @@ public final class LogFollower {
     retry(pulled.iterator());
   }
 
+  /** Asks for the heads first, because the peer may no longer offer what it has listed. */
   private void retry(Iterator<CollectionVersion> collections) {
     if (incoming.hasFailures() && collections.hasNext()) {
       CollectionVersion collection = collections.next();
-      retry(collection, incoming.failedDocuments(collection), () -> retry(collections));
+      scope.after(
+          client.heads(collection.collectionId(), incoming.failedDocuments(collection)),
+          current -> {
+            incoming.update(collection, current);
+            scope.after(incoming.retry(collection), any -> retry(collections));
+          });
     } else {
       retries.backOff();
       request(false, true);
     }
-  }
-
-  /** Asks for the heads first, because the peer may no longer offer what it has listed. */
-  private void retry(CollectionVersion collection, List<DocId> unasked, Runnable next) {
-    if (unasked.isEmpty()) {
-      scope.after(incoming.retry(collection), any -> next.run());
-      return;
-    }
-    List<DocId> asked = unasked.subList(0, Math.min(unasked.size(), PullRequest.DOCUMENTS_MAX));
-    scope.after(
-        client.heads(new PullRequest.Heads(collection.collectionId(), asked)),
-        offered -> {
-          incoming.update(collection, asked, offered);
-          retry(collection, unasked.subList(asked.size(), unasked.size()), next);
-        });
   }
 
   private void request(boolean mayWait, boolean hasTypes) {
@@ -234,10 +225,11 @@ public final class LogFollower {
         return;
       }
       scope.after(
-          client.heads(new PullRequest.Heads(collection.collectionId(), docIds)),
+          client.heads(collection.collectionId(), docIds),
           heads ->
               scope.after(
-                  incoming.fetch(collection, heads), any -> refresh(page, index, documents)));
+                  incoming.fetch(collection, heads.offered()),
+                  any -> refresh(page, index, documents)));
     }
 
     private void fetchListed(PullPage page, int index) {

@@ -4,7 +4,6 @@ import io.defradb.db.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.protocol.pull.PullClient;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
@@ -20,10 +19,17 @@ import java.util.concurrent.CompletionStage;
 public record MissedDepartures(DocumentReturns returns, CollectionVersion collection) {
 
   /**
-   * Updates the stored ones among some documents from a connected keeper. Without one, the check of
-   * the next connection does that. Reads the store.
+   * Brings documents back like {@link DocumentReturns#bringBackOwn}, and updates all that are then
+   * stored, because an earlier request may have ended between these steps. Writes the store.
    */
-  public CompletionStage<Void> fetch(List<DocId> docIds) {
+  public CompletionStage<List<DocId>> bringBack(List<DocId> docIds) {
+    return returns
+        .bringBackOwn(collection, docIds)
+        .thenComposeAsync(absent -> fetch(docIds).thenApply(done -> absent), returns.workers());
+  }
+
+  /** Asks a connected keeper. Without one, the check of the next connection fetches the commits. */
+  private CompletionStage<Void> fetch(List<DocId> docIds) {
     List<PeerAddresses> keepers = returns.keepers(collection);
     return keepers.isEmpty() || !returns.host().isConnected(keepers.get(0).id())
         ? CompletableFuture.completedFuture(null)
@@ -32,25 +38,19 @@ public record MissedDepartures(DocumentReturns returns, CollectionVersion collec
 
   /** Updates the stored ones among some documents from a hub. Reads the store. */
   CompletionStage<Void> fetch(List<DocId> docIds, PeerAddresses hub) {
-    CompletionStage<Void> done = CompletableFuture.completedFuture(null);
     String flow =
         returns.database().read(it -> new RetentionRecords(it, collection).readable()).orElse("");
-    if (flow.isEmpty() || flow.equals(Sharing.UNFILTERED)) {
-      return done;
-    }
     List<DocId> stored = new ArrayList<>(docIds);
     stored.removeAll(Set.copyOf(returns.absent(collection, docIds)));
-    for (int i = 0; i < stored.size(); i += PullRequest.DOCUMENTS_MAX) {
-      var request =
-          new PullRequest.Heads(
-              collection.collectionId(),
-              stored.subList(i, Math.min(stored.size(), i + PullRequest.DOCUMENTS_MAX)));
-      done =
-          done.thenCompose(before -> returns.host().connect(hub))
-              .thenCompose(connection -> new PullClient(connection).heads(request))
-              .thenComposeAsync(
-                  heads -> returns.fetchListed(collection, heads, hub), returns.workers());
+    if (flow.isEmpty() || flow.equals(Sharing.UNFILTERED) || stored.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
     }
-    return done;
+    return returns
+        .host()
+        .connect(hub)
+        .thenCompose(
+            connection -> new PullClient(connection).heads(collection.collectionId(), stored))
+        .thenComposeAsync(
+            heads -> returns.fetchListed(collection, heads.offered(), hub), returns.workers());
   }
 }

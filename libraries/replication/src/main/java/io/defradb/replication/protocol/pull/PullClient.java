@@ -1,17 +1,18 @@
 package io.defradb.replication.protocol.pull;
 
 import io.defradb.db.log.ByteSource;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.replication.gate.changes.CheckResult;
+import io.defradb.replication.gate.changes.HeadsResult;
 import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.changes.PullRequest;
-import io.defradb.replication.gate.digest.ChainCodec;
-import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.protocol.rpc.SingleMessages;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
@@ -30,9 +31,17 @@ public record PullClient(Connection connection) {
         in -> PullPage.read(in, request.selections().size()));
   }
 
-  /** Returns the heads of the documents that the peer has and lists to this node. */
-  public CompletionStage<List<ChainHeads>> heads(PullRequest.Heads request) {
-    return send(request, TIMEOUT, ChainCodec::chains);
+  /** Requests the heads of any number of documents, page by page. */
+  public CompletionStage<HeadsResult> heads(String collectionId, List<DocId> docIds) {
+    CompletionStage<HeadsResult> all = CompletableFuture.completedFuture(HeadsResult.EMPTY);
+    for (int i = 0; i < docIds.size(); i += PullRequest.DOCUMENTS_MAX) {
+      int end = Math.min(docIds.size(), i + PullRequest.DOCUMENTS_MAX);
+      var request = new PullRequest.Heads(collectionId, docIds.subList(i, end));
+      all =
+          all.thenCompose(
+              before -> send(request, TIMEOUT, HeadsResult::read).thenApply(before::and));
+    }
+    return all;
   }
 
   /** Returns which of some commits the peer lacks, and the end of its log. */

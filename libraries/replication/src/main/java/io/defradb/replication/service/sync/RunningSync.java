@@ -11,7 +11,6 @@ import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
 import io.defradb.graphql.execution.FilterText;
 import io.defradb.libp2p.host.Host;
-import io.defradb.replication.job.retention.DocumentReturns;
 import io.defradb.replication.job.retention.MissedDepartures;
 import io.defradb.replication.service.DeviceServices;
 import io.defradb.schema.CollectionVersion;
@@ -123,14 +122,8 @@ public final class RunningSync implements Sync {
             .links()
             .database()
             .read(transaction -> transaction.catalog().requireByName(collection));
-    DocumentReturns returns = services.links().returns();
     CompletionStage<List<DocId>> fetched =
-        returns
-            .bringBackOwn(version, documents)
-            .thenComposeAsync(
-                left ->
-                    new MissedDepartures(returns, version).fetch(documents).thenApply(done -> left),
-                returns.workers());
+        new MissedDepartures(services.links().returns(), version).bringBack(documents);
     List<DocId> absent = await(fetched.toCompletableFuture(), timeout);
     if (!absent.isEmpty()) {
       throw new DefraException(
