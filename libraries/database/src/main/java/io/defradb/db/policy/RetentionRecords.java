@@ -45,9 +45,7 @@ public final class RetentionRecords {
     /** The time, in epoch seconds, at which the keepers began to show this node other documents. */
     READABLE_SINCE('R'),
     /** The time, in epoch seconds, at which this node has left its hubs; 0 after the next audit. */
-    MOVED_AT('G'),
-    /** The number of markers whose documents this node has ever left with a former group. */
-    LEFT_DOCUMENTS('H');
+    MOVED_AT('G');
 
     private final char tag;
 

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -103,19 +104,37 @@ public final class EvictionAudit {
         : List.of();
   }
 
-  /** Returns whether a marker names a document that is with the hubs of a former group. */
-  public static boolean hasLeftDocuments(Transaction transaction, CollectionVersion collection) {
-    if (new RetentionRecords(transaction, collection).get(Figure.LEFT_DOCUMENTS) == 0) {
-      return false;
+  /**
+   * Returns why the keepers cannot return some evicted documents, according to the audits so far;
+   * empty if they have all of them, or if the loss is acknowledged.
+   */
+  public static Optional<String> whyIncomplete(
+      Transaction transaction, CollectionVersion collection) {
+    List<String> losses = losses(transaction, collection);
+    if (!losses.isEmpty()) {
+      return Optional.of(
+          "no reachable keeper has some evicted documents. To fetch without this error, acknowledge the entry in the status: "
+              + String.join(" ", losses));
     }
-    try (Cursor stored = transaction.markers().evictions(collection.collectionId(), FIRST, null)) {
-      while (stored.next()) {
-        if (Eviction.decode(stored.value()).custody() == Custody.LEFT) {
-          return true;
+    return marked(transaction, collection, Custody.LEFT, FIRST, 1).isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "some evicted documents are with the hubs of this node's former group. Query them there");
+  }
+
+  /** Returns the first evicted documents with a custody, from a DocID on. */
+  public static List<DocId> marked(
+      Transaction transaction, CollectionVersion collection, Custody custody, DocId from, int max) {
+    List<DocId> docIds = new ArrayList<>();
+    try (Cursor stored = transaction.markers().evictions(collection.collectionId(), from, null)) {
+      while (docIds.size() < max && stored.next()) {
+        Eviction marker = Eviction.decode(stored.value());
+        if (marker.custody() == custody && !marker.heads().isEmpty()) {
+          docIds.add(DocumentKey.docId(stored.key()));
         }
       }
     }
-    return false;
+    return docIds;
   }
 
   public String collectionId() {
@@ -212,8 +231,6 @@ public final class EvictionAudit {
           document.put(marker.with(custody));
           if (custody == Custody.LOST || marker.isLost()) {
             (marker.isLost() ? found : lost).add(claim.docId());
-          } else if (custody == Custody.LEFT) {
-            new RetentionRecords(transaction, collection).add(Figure.LEFT_DOCUMENTS, 1);
           }
         }
       }

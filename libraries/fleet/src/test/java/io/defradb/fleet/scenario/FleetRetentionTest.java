@@ -5,6 +5,7 @@ import static io.defradb.replication.testing.RetentionNodes.create;
 import static io.defradb.replication.testing.RetentionNodes.readings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentSummary;
@@ -38,6 +39,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The members of a simulated fleet follow the retention rules of its description. */
 class FleetRetentionTest {
@@ -563,6 +567,67 @@ class FleetRetentionTest {
 
     assertThatThrownBy(fetch(fleet, device, "{}")::join)
         .hasMessageContainingAll("only while a flow sends the document down", hidden.text());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'both, filter: \"name != received\"', 5",
+    "'both, filter: \"name != received\"', 60",
+    "up, 60"
+  })
+  void givenAReceivedDocumentThatNewFlowsHide_whenFetchedByFilter_thenTheErrorNamesTheFlow(
+      String narrower, int secondsBefore) {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "").replace("direction: up", "direction: both")
+            + "retention: [{collection: Reading, evictAfter: 30s}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    DocId hidden = create(fleet.hub, "received");
+    create(device, "own");
+    create(device, "other");
+    fleet.await("the device has all", () -> names(device).size() == 3);
+    fleet.run(Duration.ofSeconds(secondsBefore));
+    SimulatedFleet.apply(fleet.hub, yaml.replace("both", narrower));
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(names(device)).isEmpty();
+    String filter = "{\"name\":{\"_ne\":\"other\"}}";
+
+    assertThatThrownBy(fetch(fleet, device, filter)::join)
+        .hasMessageContainingAll("only while a flow sends the document down", hidden.text());
+    assertThat(names(device)).containsExactly("own");
+
+    SimulatedFleet.apply(fleet.hub, yaml.replace("both", "both, filter: \"name != x\""));
+    fleet.run(Duration.ofSeconds(30));
+    assertThat(fetch(fleet, device, filter)).isCompletedWithValue(2L);
+    assertThat(names(device)).containsExactly("own", "received");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"down", "down, filter: \"name != x\""})
+  void givenAListedChange_whenTheHubEvictsItBeforeItIsFetched_thenTheDeviceReportsIt(String flow) {
+    String yaml = YAML.replace(", {name: hub-b}", "").replace("n: up", "n: " + flow);
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    DocId docId = create(fleet.hub, "old");
+    fleet.await("the device has it", () -> !names(device).isEmpty());
+    fleet.run(Duration.ofSeconds(10));
+    fleet.network.delay(Duration.ofSeconds(2), Duration.ofSeconds(2));
+    fleet.hub.replica().update(READING, docId, "{\"name\":\"new\"}");
+    fleet.run(Duration.ofSeconds(1)); // the hub has synced its log, and its list is on the way
+
+    RetentionNodes.deliver(fleet.hub, READING);
+    fleet.hub.retention().set(READING, RetentionNodes.afterKafka(Duration.ZERO, 0, 0));
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(names(fleet.hub)).isEmpty();
+    assertThat(names(device)).containsExactly("old");
+    assertThat(device.replication().warnings().toString()).contains("could not find");
+    assertThat(device.replication().account().entries())
+        .extracting(AccountEntry::reason, AccountEntry::samples)
+        .containsExactly(tuple("sender_evicted", List.of(docId.text())));
+    fleet.awaitState(fleet.hub, "pump", MemberStatus.State.FAILING);
+    device.replication().acknowledge(null, null);
+    fleet.awaitState(fleet.hub, "pump", MemberStatus.State.OK);
   }
 
   @Test

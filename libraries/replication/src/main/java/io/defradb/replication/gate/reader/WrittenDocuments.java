@@ -32,13 +32,14 @@ import org.jspecify.annotations.Nullable;
  * pull protocol lists them.
  *
  * @param others the further documents outside such a flow that may match, and of which the peer can
- *     have had a state: it has written to them, or they have left the flow
+ *     have had a state: it has written to them, or they have left the flow. If the request names
+ *     documents, they are those that neither a scan nor the pull protocol lists for any filter
  * @param next the DocID at which the next page begins; {@code null} at the end
  * @param hasEvicted whether this node has evicted documents of the collection, which no page lists
  */
 public record WrittenDocuments(
     List<ChainHeads> documents, List<DocId> others, @Nullable DocId next, boolean hasEvicted) {
-  /** The greatest number of documents that a request names. */
+  /** The greatest number of documents that a page lists. */
   public static final int DOCUMENTS_MAX = 256;
 
   private static final int EXAMINED_MAX = 16_384;
@@ -68,7 +69,7 @@ public record WrittenDocuments(
     if (isOutsideOnly && flow.isWhole()) {
       return new WrittenDocuments(List.of(), List.of(), null, hasEvicted);
     }
-    List<DocId> examined = new ArrayList<>(docIds.stream().limit(DOCUMENTS_MAX).toList());
+    List<DocId> examined = new ArrayList<>(docIds);
     if (docIds.isEmpty()) {
       commits.scanHeads(
           collection,
@@ -107,6 +108,10 @@ public record WrittenDocuments(
         } else {
           listed.add(new ChainHeads(docId, own));
         }
+      } else if (!docIds.isEmpty()
+          && ((own.isEmpty() && flow.sharedHeads(docId, heads).isEmpty())
+              || !view.mayName(collectionId, docId))) {
+        others.add(docId);
       }
     }
     return new WrittenDocuments(listed, others, null, hasEvicted);

@@ -18,6 +18,7 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.gate.reader.WrittenDocuments;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
+import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.schema.CollectionVersion;
@@ -128,6 +129,11 @@ public record DocumentReturns(
                                 Optional.ofNullable(failure).ifPresent(onFetchFailure)),
                 workers)
             .exceptionally(failure -> null);
+  }
+
+  /** Returns whether a source supports {@link #listOwn}. It has come with the checks. */
+  boolean listsOwn(PeerAddresses source) {
+    return host.peers().protocols(source.id()).contains(ExchangeProtocol.CHECK_ID);
   }
 
   CompletionStage<WrittenDocuments> listOwn(PeerAddresses source, KeeperRequest.Listing request) {

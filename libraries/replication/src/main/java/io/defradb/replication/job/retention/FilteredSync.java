@@ -15,7 +15,7 @@ import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.gate.digest.ChainCodec;
 import io.defradb.replication.gate.digest.ChainHeads;
-import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
+import io.defradb.replication.gate.reader.WrittenDocuments;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.replication.protocol.pull.PullClient;
@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -32,9 +33,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fetches the documents that match a filter, evicted documents included. It asks so many keepers
  * that one of them has confirmed each document, or else all that respond. After evictions it also
- * asks the other connected keepers, because a keeper may have been restored, and fails while the
- * account has evicted documents that no reachable keeper has, or if the keepers have evicted
- * documents, too, or if some are with a former group. Use an instance once.
+ * asks the other connected keepers, because a keeper may have been restored, and fails if an
+ * evicted document that may match cannot return. Use an instance once.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // every failure completes the result
 public final class FilteredSync {
@@ -50,12 +50,6 @@ public final class FilteredSync {
   private boolean hasEvicted;
 
   private boolean isAudited;
-
-  /** Whether the current source has evicted documents itself, so that its list may lack some. */
-  private boolean isForgetting;
-
-  /** Whether a source that has evicted nothing has listed its documents. */
-  private boolean hasWholeList;
 
   /** The greatest number of documents that a source has listed; -1 = none has listed all. */
   private long countMax = -1;
@@ -91,7 +85,6 @@ public final class FilteredSync {
   private void nextSource() {
     count = 0;
     isIncomplete = false;
-    isForgetting = false;
     if (result.isDone()) {
       return;
     }
@@ -125,34 +118,24 @@ public final class FilteredSync {
 
   /** Waits for the audit, which may connect further keepers, and then reports its findings. */
   private CompletionStage<Void> verify() {
-    if (!hasWholeList
-        && returns.database().read(it -> RetentionRecords.lacksEvicted(it, collection))) {
-      throw new DefraException(
-          ErrorCode.UNAVAILABLE,
-          "the result may be incomplete, because every reachable keeper has evicted documents of the collection, too. Only Kafka has those. The others have arrived",
-          "Count",
-          countMax);
-    }
     if (!isAudited) {
       isAudited = true;
       return returns.retention().audit(collection, needed > 0).thenRun(this::nextSource);
     }
-    List<String> losses = returns.database().read(it -> EvictionAudit.losses(it, collection));
-    if (!losses.isEmpty()) {
-      throw new DefraException(
-          ErrorCode.UNAVAILABLE,
-          "the result may be incomplete, because no reachable keeper has some evicted documents. The others have arrived. To fetch without this error, acknowledge the entry in the status: "
-              + String.join(" ", losses));
+    Optional<String> cause =
+        returns.database().read(it -> EvictionAudit.whyIncomplete(it, collection));
+    if (cause.isPresent()) {
+      throw incomplete(cause.get());
     }
-    if (returns.database().read(it -> EvictionAudit.hasLeftDocuments(it, collection))) {
-      throw new DefraException(
-          ErrorCode.UNAVAILABLE,
-          "the result may be incomplete, because some evicted documents are with the hubs of this node's former group. Query them there. The others have arrived",
-          "Count",
-          countMax);
-    }
-    result.complete(countMax);
-    return CompletableFuture.completedFuture(null);
+    return new UnlistedDocuments(returns, collection, filter)
+        .bringBack()
+        .thenAccept(matching -> result.complete(countMax + matching));
+  }
+
+  private static DefraException incomplete(String cause) {
+    return new DefraException(
+        ErrorCode.UNAVAILABLE,
+        "the available documents have arrived, but the result may be incomplete, because " + cause);
   }
 
   private void read(PeerAddresses source, Bytes position) {
@@ -182,12 +165,9 @@ public final class FilteredSync {
         .whenComplete(this::proceed);
   }
 
-  /**
-   * Continues outside the source's flow. Release 1eb69326 lists nothing there, and has no checks.
-   */
+  /** Continues outside the source's flow. */
   private void endFlow(PeerAddresses source) {
-    if (hasEvicted
-        && returns.host().peers().protocols(source.id()).contains(ExchangeProtocol.CHECK_ID)) {
+    if (hasEvicted && returns.listsOwn(source)) {
       readOwn(source, ChainHeads.COLLECTION);
     } else {
       endSource();
@@ -205,14 +185,25 @@ public final class FilteredSync {
               if (next != null && next.compareTo(from) <= 0) {
                 throw ChainCodec.fault();
               }
-              isForgetting |= page.hasEvicted();
               Runnable step = next == null ? this::endSource : () -> readOwn(source, next);
               return fetch(source, page.documents())
                   .thenComposeAsync(done -> bringBack(source, page.others()), returns.workers())
+                  .thenRunAsync(() -> requireWholeList(page), returns.workers())
                   .thenApply(done -> step);
             },
             returns.workers())
         .whenComplete(this::proceed);
+  }
+
+  /** Throws at the last page if the source may have evicted a document that this node lacks. */
+  private void requireWholeList(WrittenDocuments page) {
+    if (hasEvicted
+        && page.next() == null
+        && page.hasEvicted()
+        && returns.database().read(it -> RetentionRecords.lacksEvicted(it, collection))) {
+      throw incomplete(
+          "the keeper has evicted documents of the collection, too. Only Kafka has those");
+    }
   }
 
   /** Fetches a page. A document that cannot return keeps no other document away. */
@@ -268,8 +259,7 @@ public final class FilteredSync {
   private void endSource() {
     if (!isIncomplete) {
       countMax = Math.max(countMax, count);
-      hasWholeList |= !isForgetting;
-      needed -= isForgetting && hasEvicted ? 0 : 1;
+      needed--;
     }
     nextSource();
   }
