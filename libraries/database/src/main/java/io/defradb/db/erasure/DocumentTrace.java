@@ -4,6 +4,8 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.merge.FirstCommit;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
@@ -22,8 +24,6 @@ import java.util.TreeSet;
  *
  * @param firstSeq the log entry before which the node did not have the document; 0 if it is unknown
  * @param firstSender the ID of the peer that has delivered that entry; empty for this node
- * @param isComplete whether the node has every value that the document has had on it, and knows all
- *     senders and signers
  * @param senders the IDs of the peers that have delivered commits
  * @param signers the DIDs that have signed commits
  */
@@ -31,15 +31,36 @@ public record DocumentTrace(
     DocId docId,
     long firstSeq,
     String firstSender,
-    boolean isComplete,
+    Evidence evidence,
     Set<String> senders,
     Set<String> signers) {
   /** A longer history is not examined, and counts as incomplete. */
   private static final int COMMITS_MAX = 500;
 
+  /** The amount that a node knows about a document's past. Each level includes the earlier ones. */
+  public enum Evidence {
+    /** The node may have had the document, and has no sign of it. */
+    NONE,
+    /** The node has had the document. */
+    PRESENCE,
+    /** The history of each field shows all values that it has had on this node, or a gap. */
+    VALUES,
+    /** The whole history was examined, so all senders and signers are known. */
+    COMPLETE
+  }
+
+  /** Returns whether the evidence reaches a level. */
+  public boolean has(Evidence level) {
+    return evidence.compareTo(level) >= 0;
+  }
+
   /** Returns the trace of a document that may have been anywhere at any time. */
   static DocumentTrace unknown(DocId docId) {
-    return new DocumentTrace(docId, 0, "", false, Set.of(), Set.of());
+    return undated(docId, Evidence.NONE);
+  }
+
+  private static DocumentTrace undated(DocId docId, Evidence evidence) {
+    return new DocumentTrace(docId, 0, "", evidence, Set.of(), Set.of());
   }
 
   /** Reads the trace of a document; empty if this node cannot have had the document. */
@@ -48,10 +69,12 @@ public record DocumentTrace(
     var retention = new RetentionRecords(transaction, collection);
     CommitReader commits = transaction.commits();
     CommitReader.Tip tip = commits.tip(collection, docId).orElse(null);
-    if (retention.get(Figure.UNMARKED_UNTIL) > 0
-        || retention.get(Figure.TRUNCATED_AT) > 0
-        || transaction.markers().of(collection.collectionId(), docId).eviction() != null) {
-      return Optional.of(unknown(docId));
+    DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
+    if (markers.eviction() != null) {
+      return Optional.of(undated(docId, Evidence.PRESENCE));
+    }
+    if (retention.get(Figure.UNMARKED_UNTIL) > 0 || retention.get(Figure.TRUNCATED_AT) > 0) {
+      return Optional.of(undated(docId, tip == null ? Evidence.NONE : Evidence.PRESENCE));
     }
     if (tip == null) {
       return Optional.empty();
@@ -74,12 +97,18 @@ public record DocumentTrace(
     Optional<LogEntry> first =
         FirstCommit.entry(transaction, collection, docId)
             .filter(entry -> entry.kind() == LogEntry.Kind.DOCUMENT);
+    // A summary drops the losing heads of fields, and leaves no gap in their place.
+    HistoryCut cut = markers.cut();
+    Evidence partial =
+        first.isEmpty() || (cut != null && cut.isSummarized())
+            ? Evidence.PRESENCE
+            : Evidence.VALUES;
     return Optional.of(
         new DocumentTrace(
             docId,
             first.map(LogEntry::seq).orElse(0L),
             first.flatMap(DocumentTrace::sender).orElse(""),
-            isComplete && open.isEmpty(),
+            isComplete && open.isEmpty() ? Evidence.COMPLETE : partial,
             senders,
             signers));
   }

@@ -2,6 +2,7 @@ package io.defradb.db.erasure;
 
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.erasure.DocumentTrace.Evidence;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.db.reclaim.Reclaimer;
@@ -106,7 +107,9 @@ public final class OrderProcessor {
   private Optional<Set<String>> findHolders(Transaction transaction, OrderTraces traces) {
     ErasurePeers network = peers.get();
     Optional<Set<String>> holders = network.holders(transaction, traces).map(TreeSet::new);
-    if (!traces.documents().isEmpty()) {
+    // A device issues no orders. Its hubs know whether it can have had what it has no sign of.
+    boolean isDevice = !network.reasonAgainstIssuing(transaction).isEmpty();
+    if (traces.documents().stream().anyMatch(it -> !isDevice || it.has(Evidence.PRESENCE))) {
       holders.ifPresent(found -> found.add(network.self()));
     }
     return holders;

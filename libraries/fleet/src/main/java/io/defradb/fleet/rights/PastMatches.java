@@ -2,6 +2,7 @@ package io.defradb.fleet.rights;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.DocumentTrace;
+import io.defradb.db.erasure.DocumentTrace.Evidence;
 import io.defradb.db.erasure.OrderTraces;
 import io.defradb.replication.gate.scope.Scope;
 import io.defradb.replication.gate.scope.Scopes;
@@ -21,7 +22,7 @@ record PastMatches(Transaction transaction, Scopes scopes, OrderTraces traces) {
       return traces.documents();
     }
     return traces.documents().stream()
-        .filter(document -> !document.isComplete() || scope.lastSharedSeq(document.docId()) > 0)
+        .filter(it -> !it.has(Evidence.VALUES) || !scope.wasNeverShared(it.docId()))
         .toList();
   }
 }

@@ -109,7 +109,8 @@ final class PossibleHolders {
   }
 
   private boolean hasUnknownAuthors(DocumentTrace document) {
-    return !document.isComplete() || !Collections.disjoint(document.senders(), formerHubs);
+    return !document.has(DocumentTrace.Evidence.COMPLETE)
+        || !Collections.disjoint(document.senders(), formerHubs);
   }
 
   /** A device receives the documents of an earlier device with its name, even if it only writes. */

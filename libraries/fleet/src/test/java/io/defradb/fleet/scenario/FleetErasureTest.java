@@ -232,6 +232,57 @@ class FleetErasureTest {
     assertNamed(order, "north");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAHistoryThatIsTooLongToTrace_thenAnotherSiteIsNamedOnlyIfTheDocumentWasThere(
+      boolean wasThere) {
+    fleet.join("south", "", Map.of("site", "south")).kill();
+    if (wasThere) {
+      hub.replica().update("Customer", ann, "{\"site\":\"south\"}");
+      hub.replica().update("Customer", ann, "{\"site\":\"north\"}");
+    }
+    for (int i = 0; i < 510; i++) {
+      hub.replica().update("Customer", ann, "{\"visits\":" + i + "}");
+    }
+
+    String order = erase(hub);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(order, wasThere ? new String[] {"north", "south"} : new String[] {"north"});
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenADeviceThatHasCutTheHistory_thenANeighbourOfAnotherSiteIsNamedOnlyIfItMayHaveReadIt(
+      boolean isSiteCut) {
+    SimulatedFleet.apply(hub, YAML + "retention: [{collection: Customer, keepHistory: 1}]");
+    SimulatedMember south = fleet.join("south", "", Map.of("site", "south"));
+    CompletableFuture<?> met = north.host().connect(south.addresses()).toCompletableFuture();
+    fleet.await("the devices have met", met::isDone);
+    for (int i = 0; i < 6; i++) {
+      String site = isSiteCut ? ",\"site\":\"" + (i % 2 == 0 ? "west" : "north") + "\"" : "";
+      north.replica().update("Customer", ann, "{\"visits\":" + i + site + "}");
+    }
+    fleet.await("it has cut", () -> north.retention().summaries().get(0).cutCommits() > 0);
+    fleet.run(Duration.ofSeconds(20));
+
+    String order = erase(hub);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(order, isSiteCut ? new String[] {"north", "south"} : new String[] {"north"});
+  }
+
+  @Test
+  void givenADeviceOfAnotherSiteThatHasTruncatedTheType_thenItIsNotNamed() {
+    SimulatedMember south = fleet.join("south", "", Map.of("site", "south"));
+    south.retention().truncate("Customer", Principal.NODE, true);
+
+    String order = erase(hub);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(order, "north");
+  }
+
   @Test
   void givenAReplacedDevice_thenOnlyItsOwnDocumentsWaitForItUntilItIsForgotten() {
     north.kill();
