@@ -20,6 +20,7 @@ import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
+import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -166,6 +167,11 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
                             new FleetNode(
                                 it.peer(), it.name(), directory.hasLeft(state, it.peer()))))
         .toList();
+  }
+
+  @Override
+  public boolean haveReportedSince(Instant time) {
+    return records.state().stream().allMatch(state -> directory.haveReportedSince(state, time));
   }
 
   @Override

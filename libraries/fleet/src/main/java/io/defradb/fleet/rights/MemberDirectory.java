@@ -9,6 +9,7 @@ import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,22 @@ public final class MemberDirectory {
   /** Returns whether one of {@link #all} members is revoked, or no longer listed. */
   boolean hasLeft(FleetState state, PeerId peer) {
     return registry.hasLeft(state, peer);
+  }
+
+  /** On a hub, returns whether all devices and other hubs have reported since a time. */
+  boolean haveReportedSince(FleetState state, Instant time) {
+    return all(state)
+        .map(Member::peer)
+        .filter(peer -> !peer.equals(state.self()) && !hasLeft(state, peer))
+        .filter(peer -> state.listed(peer).isEmpty())
+        .allMatch(peer -> contact(peer).filter(it -> !it.reported().isBefore(time)).isPresent());
+  }
+
+  private Optional<RegisteredDevice.Contact> contact(PeerId peer) {
+    return registry
+        .find(peer)
+        .map(RegisteredDevice::contact)
+        .or(() -> registry.history(peer).map(MemberHistory::contact));
   }
 
   /** Returns whether this hub knows a peer as a hub that was revoked with its commits kept. */

@@ -557,6 +557,61 @@ class RestoredHubTest {
   }
 
   @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenCopiedFilesAndRestarts_whenLostCommitsReplaceAWrite_thenOnlyANewWriteHasANote(
+      boolean isNew) {
+    SimulatedMember panel = fleet.join("panel", "panel", Map.of());
+    DocId docId = create(hub);
+    fleet.run(Duration.ofSeconds(35));
+    restartHub();
+    change(hub, docId, "{\"note\":\"copied\"}", 1);
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    change(hub, docId, "{\"note\":\"%d\"}", 2);
+    panel.stop();
+    restore(copy);
+    change(hub, docId, "{\"note\":\"%d\"}", isNew ? 1 : 0);
+    fleet.join("other", "panel", Map.of());
+    restartHub();
+    restartHub();
+
+    panel.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(readings(hub)).isEqualTo(readings(panel));
+    assertThat(lostWrites()).isEqualTo(isNew ? List.of(docId.text()) : List.of());
+  }
+
+  private void restartHub() {
+    hub.stop();
+    hub.start();
+    fleet.run(Duration.ofSeconds(40));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenTwoCutHistories_whenTheHubHasHigherWrites_thenOnlyAValueThatIsNewToItHasANote(
+      boolean isNew) {
+    SimulatedMember meter = fleet.join("meter", "meter", Map.of("site", "north"));
+    SimulatedDisk.Copy empty = hub.disk().copy();
+    DocId docId = create(meter);
+    change(meter, docId, "{\"total\":1,\"note\":\"%d\"}", 10);
+    restore(empty);
+    fleet.await("the hub has merged a summary", () -> total(hub) == 17);
+    SimulatedDisk.Copy summarized = hub.disk().copy();
+    change(meter, docId, "{\"note\":\"new %d\"}", isNew ? 5 : 0);
+    change(meter, docId, "{\"total\":1}", 10);
+    meter.stop();
+    restore(summarized);
+    change(hub, docId, "{\"note\":\"hub %d\"}", 30);
+
+    meter.start();
+    fleet.await("the hub has the total", () -> total(hub) == 27);
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(lostWrites()).isEqualTo(isNew ? List.of(docId.text()) : List.of());
+  }
+
+  @ParameterizedTest
   @CsvSource({"note, 1, true", "note, 30, true", "site, 1, false"})
   void givenNewWritesOfTheHub_whenAWriteLosesInASummary_thenTheHubHasANote(
       String field, int writes, boolean isLost) {

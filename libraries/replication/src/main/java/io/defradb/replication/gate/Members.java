@@ -5,6 +5,7 @@ import io.defradb.db.erasure.OrderTraces;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +46,11 @@ public interface Members {
   /** Returns all present and former members of the fleet on a hub, and the hubs on a device. */
   default List<FleetNode> members() {
     return List.of();
+  }
+
+  /** On a hub, returns whether all devices and other hubs have reported since a time. */
+  default boolean haveReportedSince(Instant time) {
+    return true;
   }
 
   /** On a hub, returns the IDs of the hubs that were revoked at or after a log position. */

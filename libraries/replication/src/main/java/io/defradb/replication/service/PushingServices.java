@@ -115,6 +115,8 @@ final class PushingServices implements AutoCloseable {
             did,
             context.served().feedId(),
             () -> transport.views.rules().members().isHub(host.id()),
+            transport.views.rules().members(),
+            context.clock(),
             recovery,
             receiving.warnings,
             context.scheduler());

@@ -19,6 +19,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.LogBatch;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.gate.Members;
 import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.SentCommit;
@@ -28,6 +29,7 @@ import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,8 +47,8 @@ import java.util.function.Consumer;
  * warning, and so does one that {@link ReplacedWrites} finds. Thread-safe and non-blocking.
  *
  * <pre>
- * 'e' -> the position up to which the log is examined, the feed's ID, and the end of the log when
- *        that ID has replaced another, in the space of replicators
+ * 'e' -> the position up to which the log is examined, and the {@link RestorePoint}, in the space
+ *        of replicators
  * </pre>
  */
 public final class HubWrites {
@@ -55,14 +57,7 @@ public final class HubWrites {
 
   private final Database database;
   private final String self;
-  private final String feedId;
-
-  /** The end of the log after the last restore that has renewed the feed; 0 = none. */
-  private final long renewedSeq;
-
-  /** Later commits of this node may have been made without knowledge of lost commits. */
-  private final long restoredSeq;
-
+  private final RestorePoint restore;
   private final BooleanSupplier isHub;
   private final ReturnedDeletions deletions;
   private final Warnings warnings;
@@ -79,12 +74,13 @@ public final class HubWrites {
       String self,
       String feedId,
       BooleanSupplier isHub,
+      Members members,
+      InstantSource clock,
       CommitRecovery recovery,
       Warnings warnings,
       Scheduler scheduler) {
     this.database = database;
     this.self = self;
-    this.feedId = feedId;
     this.isHub = isHub;
     this.deletions = recovery.deletions();
     this.warnings = warnings;
@@ -97,10 +93,9 @@ public final class HubWrites {
             .orElse(null);
     stored = in == null ? -1 : in.varint();
     position = in == null ? newest : Math.min(stored, newest);
-    boolean isRenewed = in != null && (in.isAtEnd() || !in.text().equals(feedId));
-    renewedSeq = isRenewed ? newest : in == null ? 0 : in.varint();
-    restoredSeq = renewedSeq > 0 ? renewedSeq : newest;
-    if (isRenewed) {
+    var start = new RestorePoint(feedId, newest, false, clock.instant());
+    restore = in == null ? start : start.after(in, members);
+    if (in != null) {
       store(position);
     }
   }
@@ -136,7 +131,7 @@ public final class HubWrites {
     found.stream().filter(Received::isReturned).forEach(this::examineReturned);
     found.forEach(this::warnOfDisplaced);
     database
-        .read(transaction -> new ReplacedWrites(transaction, self, restoredSeq).find(candidates))
+        .read(transaction -> new ReplacedWrites(transaction, self, restore.seq()).find(candidates))
         .forEach(it -> warn(it.collection(), it.docId(), it.detail(), Cure.NONE));
     position = batch.lastSeq();
     if (!found.isEmpty()
@@ -241,7 +236,7 @@ public final class HubWrites {
 
   /** Stores the position, unless the disk is full. The next start then reads more entries. */
   private void store(long seq) {
-    byte[] value = new ByteSink().varint(seq).text(feedId).varint(renewedSeq).toBytes();
+    byte[] value = restore.write(new ByteSink().varint(seq)).toBytes();
     try {
       ConflictRetry.OWN.commit(database, it -> it.local().put(Space.REPLICATOR, KEY, value));
       stored = seq;

@@ -28,14 +28,14 @@ import java.util.stream.Stream;
  * head of a field.
  *
  * @param self this node's DID
- * @param restoredSeq the end of the log of the copy, if the node was restored
+ * @param restoredSeq see {@link RestorePoint#seq}
  */
 record ReplacedWrites(Transaction transaction, String self, long restoredSeq) {
   private static final String EQUAL =
-      "a write of this hub was equal to a change that it had lost by a restore, so the later lost"
-          + " changes have replaced it. Write the value again if it is needed";
+      "changes that this hub had lost by a restore have replaced a write that it may have made"
+          + " after the restore. Write the value again if it is needed";
   private static final String SUMMARIZED =
-      "a write of this hub did not win when the summary of a cut history was merged. Write the value again if"
+      "a write of this hub was replaced when the summary of a cut history was merged. Write the value again if"
           + " it is needed. Field: ";
 
   /** Returns whether a log entry has a returned commit, or a received commit with conflicts. */

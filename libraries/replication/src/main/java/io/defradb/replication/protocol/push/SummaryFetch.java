@@ -5,6 +5,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
+import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.summary.SummaryBlocks;
 import io.defradb.document.DocId;
@@ -38,6 +39,9 @@ final class SummaryFetch {
   private static final int UNDER_WAY_MAX = 64;
   private static final String LOST =
       "a write in the summary of a cut history did not win against a concurrent commit. Write the value again if it is needed";
+
+  private static final String MAY_BE_LOST =
+      "a write in the summary of a cut history did not win. This node has cut the history too, so it may never have had the write. Write the value again if it is needed";
 
   private final IncomingCommit.Services services;
   private final CollectionVersion collection;
@@ -75,33 +79,37 @@ final class SummaryFetch {
 
   /**
    * Returns the summary's values that lose against higher changes of this node. The merge omits
-   * their commits, so the log has no conflict. A node with a cut history cannot tell whether it has
-   * had these commits.
+   * their commits, so the log has no conflict. A node with a cut history may have had such a
+   * commit, and reports it unless a fingerprint proves that.
    */
   private List<Problem> findLostWrites(Transaction transaction) {
     DocId docId = Objects.requireNonNull(commit.docId());
     CommitReader commits = transaction.commits();
-    if (transaction.markers().of(collection.collectionId(), docId).cut() != null) {
-      return List.of();
-    }
+    DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
+    String detail = markers.cut() == null ? LOST : MAY_BE_LOST;
     return commits.heads(docId).stream()
         .flatMap(heads -> heads.fields().stream())
-        .filter(own -> loses(own, transaction))
+        .filter(own -> loses(own, markers, transaction))
         .map(
             own ->
                 new Problem(
-                    Cause.LOST_WRITE, collection.name(), docId.text(), own.fieldName(), "", LOST))
+                    Cause.LOST_WRITE, collection.name(), docId.text(), own.fieldName(), "", detail))
         .toList();
   }
 
-  private boolean loses(CommitReader.FieldHeads own, Transaction transaction) {
+  private boolean loses(
+      CommitReader.FieldHeads own, DocumentMarkers markers, Transaction transaction) {
     String name = own.fieldName();
     DocumentSummary.Field theirs = summary.fields().get(name);
     BlockMerger merger = transaction.merger();
     return theirs != null
         && collection.field(name).filter(it -> !it.crdt().isCounter()).isPresent()
         && !collection.isSecret(name)
-        && !theirs.heads().stream().allMatch(merger::isApplied)
+        && !theirs.heads().stream()
+            .allMatch(
+                head ->
+                    merger.isApplied(head)
+                        || (markers.cut() != null && markers.fingerprint(head) > 0))
         && height(theirs.heads(), transaction) < height(own.heads(), transaction);
   }
 
