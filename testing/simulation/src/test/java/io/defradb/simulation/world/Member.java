@@ -300,15 +300,22 @@ public final class Member {
   /**
    * Returns whether an entry changes no value, and has a commit that a device has cut. No keeper
    * can tell that it is old if a hub has lost the history above it, or if the cut needed only one
-   * confirmation and that hub is down.
+   * confirmation and that hub is down. As the last commit of a summary, it also takes the counter
+   * to its total.
    */
   private boolean mayBeUnrecognized(LogEntry entry) {
     try (Transaction transaction = node.replica().database().begin(true)) {
       return !isHub
           && (mayHubHaveLost(entry.docId()) || world.setup.confirmations == 1)
           && transaction.commits().isCut(entry.docId())
-          && changedFields(transaction, entry).filter(Set::isEmpty).isPresent();
+          && changedFields(transaction, entry)
+              .filter(it -> it.isEmpty() || (it.equals(Set.of(Type.COUNT)) && isInSummary(entry)))
+              .isPresent();
     }
+  }
+
+  private boolean isInSummary(LogEntry entry) {
+    return copy(entry.docId()).filter(it -> isSummarized(it.type(), it.docId())).isPresent();
   }
 
   private boolean mayHubHaveLost(DocId docId) {
