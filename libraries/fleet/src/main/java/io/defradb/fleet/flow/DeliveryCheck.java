@@ -69,28 +69,19 @@ final class DeliveryCheck {
   }
 
   /**
-   * Begins or resumes the check. Call it before the replicator is configured.
-   *
-   * @param sendsNothing whether no flow goes up. Flows that have ended may have sent any commit
-   *     then
+   * Begins or resumes the check. Call it before the replicator is configured. The check covers the
+   * whole log, because flows that have ended may have sent commits beyond the replicator's
+   * position.
    */
-  void start(boolean sendsNothing) {
-    long acknowledged;
-    try (Transaction transaction = services.database().begin(true)) {
-      var progress = new PushProgress(transaction, hub);
-      acknowledged =
-          progress.filters().keySet().stream()
-              .mapToLong(progress::position)
-              .max()
-              .orElse(sendsNothing ? transaction.log().newestSeq() : 0);
-    }
+  void start() {
+    long end = services.database().read(transaction -> transaction.log().newestSeq());
     scope.after(
         client.check(new PullRequest.Check(load().position(), List.of())),
         result -> {
           HubRecord last = load();
           if (!result.hasPosition() || !result.instance().equals(last.instance())) {
             long confirmed = result.hasPosition() ? last.confirmed() : 0;
-            new HubRecord(result.instance(), result.position(), confirmed, confirmed, acknowledged)
+            new HubRecord(result.instance(), result.position(), confirmed, confirmed, end)
                 .store(records, hub);
           }
           checkNext();

@@ -15,7 +15,7 @@ import java.util.List;
  * @param position a position in the hub's log
  * @param confirmed the hub has everything up to here, as long as its log contains {@code position}
  * @param checked the progress of the check
- * @param checkEnd the end of the check: the last commit that another hub or run has acknowledged
+ * @param checkEnd the end of the member's log when the check began
  */
 record HubRecord(Bytes instance, Bytes position, long confirmed, long checked, long checkEnd) {
   private static final HubRecord UNKNOWN = new HubRecord(Bytes.EMPTY, Bytes.EMPTY, 0, 0, 0);

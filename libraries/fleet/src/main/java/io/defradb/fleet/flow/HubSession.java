@@ -97,7 +97,7 @@ final class HubSession implements FollowerListener {
     scope.execute(
         () -> {
           context.pushes().begin(hub, context.plan().get());
-          delivery.start(context.plan().get().pushed().isEmpty());
+          delivery.start();
           refresh();
         });
   }

@@ -290,6 +290,34 @@ class RestoredHubTest {
         .containsExactly(AccountEntry.of(Reason.NO_FLOW, READING, 1, List.of(docId)));
   }
 
+  @Test
+  void givenLostWritesOfAnEndedFlow_whenAnotherFlowUpBegins_thenTheyAreWithheld() {
+    String ended =
+        "name: plants\nhubs: [{name: hub-a}]\nschema: 'type Reading { name: String site: String total: Int }'\n"
+            + "flows: [{collection: Reading, direction: down}]";
+    var sites = new SimulatedFleet(1, ended.replace("down", "up"), true);
+    SimulatedMember device = sites.join("pump", "device", Map.of());
+    SimulatedDisk.Copy copy = sites.hub.disk().copy();
+    DocId docId = create(device);
+    sites.run(Duration.ofSeconds(20));
+    SimulatedFleet.apply(sites.hub, ended);
+    sites.run(Duration.ofSeconds(30));
+    sites.network.delay(Duration.ofSeconds(1), Duration.ofSeconds(1));
+    SimulatedFleet.apply(
+        sites.hub,
+        ended
+            .replace("Int }", "Int } type Alarm { n: Int }")
+            .replace("down}", "down}, {collection: Alarm, direction: up}"));
+    sites.await("the device has the flow", () -> device.replica().state().containsKey("Alarm"));
+
+    restore(sites.hub, copy);
+    sites.run(Duration.ofMinutes(2));
+
+    assertThat(readings(sites.hub)).isEmpty();
+    assertThat(device.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.NO_FLOW, READING, 1, List.of(docId)));
+  }
+
   @ParameterizedTest
   @CsvSource({"up, flow", "up, filter", "down, flow", "down, filter", "both, flow", "both, filter"})
   void givenAFlowThatBeganAndEndedAfterTheBackup_thenItsDocumentsReturnOrAreWithheld(
