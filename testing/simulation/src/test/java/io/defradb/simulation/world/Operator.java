@@ -272,7 +272,7 @@ public final class Operator {
 
   private void inviteAgain(Member hub, Member member) {
     Command last = invites.get(member);
-    if (last == null || !last.hub.hasLostDataSince(last.time)) {
+    if (last == null || !(last.hub.hasLostDataSince(last.time) || wasNameTaken(member))) {
       return;
     }
     boolean isInvited =
@@ -284,6 +284,13 @@ public final class Operator {
       member.destroy();
       replaceHub(hub, member);
     }
+  }
+
+  /** Returns whether a join has failed because the hub lacked the revocation of a predecessor. */
+  private boolean wasNameTaken(Member member) {
+    return row(member, member).map(MemberStatus::report).stream()
+        .flatMap(report -> report.problems().stream())
+        .anyMatch(problem -> problem.contains("another member has this name"));
   }
 
   private static boolean hasDescription(Member member) {
