@@ -64,15 +64,23 @@ public record Reinstallations(World world, Dice dice) implements Feature {
             .filter(other -> other.author() != write.author())
             .filter(other -> !world.ledger.follows(write, other))
             .filter(other -> !world.ledger.follows(other, write))
-            .anyMatch(other -> hasWonAField(other, write, copy));
+            .anyMatch(other -> mayHaveWonAField(other, write, copy, all));
   }
 
-  private static boolean hasWonAField(Write winner, Write loser, Copy copy) {
+  /** A write that has replaced either value hides which of them had won. */
+  private boolean mayHaveWonAField(Write winner, Write loser, Copy copy, List<Write> all) {
+    List<Write> later =
+        all.stream()
+            .filter(it -> world.ledger.follows(it, winner) || world.ledger.follows(it, loser))
+            .toList();
     return winner.values().keySet().stream()
         .filter(field -> !field.equals(Type.COUNT) && !field.equals(Type.LOAD))
         .filter(loser.values()::containsKey)
-        .filter(field -> Objects.equals(winner.values().get(field), copy.values().get(field)))
-        .anyMatch(field -> !Objects.equals(loser.values().get(field), copy.values().get(field)));
+        .filter(field -> !Objects.equals(winner.values().get(field), loser.values().get(field)))
+        .anyMatch(
+            field ->
+                Objects.equals(winner.values().get(field), copy.values().get(field))
+                    || later.stream().anyMatch(it -> it.values().containsKey(field)));
   }
 
   private static boolean isKeyed(Type type) {
