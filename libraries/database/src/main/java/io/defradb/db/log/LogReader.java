@@ -52,13 +52,20 @@ public final class LogReader {
 
   /**
    * Returns whether the entry that a reader has seen belongs to another copy of this log, as after
-   * a restore. If this log has removed the entry with that number, the entry before it decides.
+   * a restore. If this log has removed the entry with that number, the entries around it decide.
    */
   public boolean isOfOtherCopy(long seq, Instant time) {
     return entry(seq)
         .map(entry -> !entry.time().equals(time))
-        .or(() -> previous(seq).map(entry -> entry.time().minus(DISORDER_MAX).isAfter(time)))
+        .or(() -> earliestTime(seq).map(earliest -> earliest.isAfter(time)))
         .orElse(false);
+  }
+
+  /** Returns the earliest time of a removed entry; empty if the clock was set back around it. */
+  private Optional<Instant> earliestTime(long seq) {
+    return previous(seq)
+        .map(entry -> entry.time().minus(DISORDER_MAX))
+        .filter(earliest -> next(seq).filter(it -> it.time().isBefore(earliest)).isEmpty());
   }
 
   private Optional<LogEntry> previous(long seq) {

@@ -294,6 +294,20 @@ class FeedTest {
         .hasMessageContaining("the node was restored from an older backup");
   }
 
+  @Test
+  void givenAClockThatWasSetBack_whenTheEntryOfAPositionIsRemoved_thenThePositionStaysValid() {
+    append(change("User", "bae-1", 1));
+    now = START.minus(Duration.ofDays(365));
+    append(change("User", "bae-2", 2));
+    append(change("User", "bae-3", 3));
+    database.store.write(new WriteBatch().delete(LogKeys.ENTRIES, LogKeys.seq(2)), Durability.SYNC);
+
+    var sheet = new Sheet(10);
+    openAt(new Feed.Start.After(2, now)).read(sheet, 10);
+
+    assertThat(sheet.seqs).containsExactly(3L);
+  }
+
   private FeedReader openAt(Feed.Start start) {
     return feed.open(state.feedId(), start, ALL, Principal.ANONYMOUS);
   }
