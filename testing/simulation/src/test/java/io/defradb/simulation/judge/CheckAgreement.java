@@ -11,8 +11,10 @@ import io.defradb.simulation.world.World;
 import io.defradb.simulation.world.Write;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Runs {@code fleet check} in a settled world. It must report each write that is missing within a
@@ -23,8 +25,7 @@ record CheckAgreement(World world, Verdict verdict) {
   private static final String RULE = "fleet check disagrees with the judge";
 
   void require() {
-    FleetCheck first = check();
-    FleetCheck check = isInterrupted(first) ? checkLater() : first;
+    FleetCheck check = checkPatiently();
     List<String> absent = new ArrayList<>(world.setup.hubs);
     world.hubs().forEach(it -> absent.remove(it.name));
     if (!check.absentHubs().equals(absent)) {
@@ -44,15 +45,27 @@ record CheckAgreement(World world, Verdict verdict) {
     return check;
   }
 
-  private FleetCheck checkLater() {
-    world.run(Duration.ofSeconds(10));
-    return check();
+  /** Repeats the check once for each member whose comparison is interrupted. */
+  private FleetCheck checkPatiently() {
+    Set<String> excused = new HashSet<>();
+    FleetCheck check = check();
+    while (excused.addAll(interrupted(check))) {
+      world.run(Duration.ofSeconds(10));
+      check = check();
+    }
+    return check;
   }
 
   /** A device returns to its preferred hub at any time, and then closes the other connection. */
-  private static boolean isInterrupted(FleetCheck check) {
+  private static List<String> interrupted(FleetCheck check) {
     return check.comparisons().stream()
-        .flatMap(it -> it.report().unverified().stream())
+        .filter(it -> isInterrupted(it.report()))
+        .map(FleetCheck.Comparison::member)
+        .toList();
+  }
+
+  private static boolean isInterrupted(CheckReport report) {
+    return report.unverified().stream()
         .anyMatch(it -> it.cause() == Cause.FAILED || it.cause() == Cause.SILENT);
   }
 
