@@ -2,12 +2,15 @@ package io.defradb.fleet.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
+import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -68,6 +71,33 @@ class MovedDocumentTest {
     settle();
 
     assertThat(hub.replica().state().get("Task").toString()).contains("south");
+  }
+
+  @Test
+  void givenAMoveWithinASummary_whenADeviceCannotGetIt_thenItFailsUntilItsCopyIsRemoved() {
+    SimulatedMember south = fleet.join("south", "", Map.of("site", "south"));
+    settle();
+    separate(north);
+    SimulatedDisk.Copy backup = hub.disk().copy();
+    update(hub, "{'text':'a'}", "{'site':'south'}");
+    settle();
+    update(south, "{'text':'b'}", "{'text':'c'}", "{'text':'d'}");
+    fleet.run(Duration.ofMinutes(3));
+    hub.kill();
+    hub.disk().restore(backup);
+    hub.start();
+    fleet.await("it has returned", () -> hub.replica().state().toString().contains("south"));
+
+    fleet.network.join("hub-a", "north");
+
+    fleet.awaitState(hub, "north", State.FAILING);
+    assertThat(SimulatedFleet.find(hub, "north").orElseThrow().report().problems())
+        .anyMatch(problem -> problem.contains(task.text()));
+    north.retention().truncate("Task", Principal.NODE, false);
+    north.stop();
+    north.start();
+    settle();
+    fleet.awaitState(hub, "north", State.OK);
   }
 
   @Test

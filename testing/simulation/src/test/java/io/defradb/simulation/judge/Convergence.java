@@ -87,7 +87,18 @@ record Convergence(World world, Verdict verdict) {
         verdict.fail("a device is behind", "%s has %s, and %s has %s", hub, copy, other, own);
       }
     } else if (other.receives(type) && own != null && isUnaware(other, own, copy)) {
-      verdict.fail("a device has missed a move", "%s has %s, and %s has %s", hub, copy, other, own);
+      checkMissedMove(hub, copy, other, own);
+    }
+  }
+
+  /** A hub cannot send a move that it only has within a summary. The device must then say so. */
+  private void checkMissedMove(Member hub, Copy copy, Member device, Copy own) {
+    if (hub.isSummarized(copy.type(), copy.docId())
+        && new Statuses(world).hasProblem(device, copy.docId())) {
+      verdict.allowOutdated(device, copy);
+    } else {
+      verdict.fail(
+          "a device has missed a move", "%s has %s, and %s has %s", hub, copy, device, own);
     }
   }
 

@@ -43,6 +43,17 @@ public record Statuses(World world) {
                     .anyMatch(text -> text.contains(word)));
   }
 
+  /** Returns whether every hub shows a problem of a member with a document. */
+  boolean hasProblem(Member member, DocId docId) {
+    return world
+        .hubs()
+        .allMatch(
+            hub ->
+                world.operator.row(hub, member).map(MemberStatus::report).stream()
+                    .flatMap(report -> report.problems().stream())
+                    .anyMatch(problem -> problem.contains(docId.text())));
+  }
+
   private static Stream<String> texts(MemberStatus row) {
     MemberReport report = row.report();
     return report == null
@@ -134,7 +145,7 @@ public record Statuses(World world) {
       verdict.fail("an account does not reach the hub", "%s; %s", shown, describe(member));
     } else if (isOk(row) && !account(member).isEmpty()) {
       verdict.fail("a member is ok despite its account", "%s; %s", shown, describe(member));
-    } else if (!isOk(row) && account(member).isEmpty()) {
+    } else if (!isOk(row) && account(member).isEmpty() && !verdict.isOutdated(member)) {
       verdict.fail("a member is not ok although its account is empty", "%s", shown);
     }
   }

@@ -3,6 +3,7 @@ package io.defradb.simulation.judge;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
+import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Type;
 import io.defradb.simulation.world.Violation;
@@ -23,6 +24,7 @@ public final class Verdict {
   private final Map<String, Set<String>> troubled = new HashMap<>();
   private final List<Write> seeminglyDeleted = new ArrayList<>();
   private final Set<Member> blocked = new HashSet<>();
+  private final Set<Member> outdated = new HashSet<>();
   private final List<Write> missing = new ArrayList<>();
 
   public void fail(String rule, String format, Object... arguments) {
@@ -63,6 +65,16 @@ public final class Verdict {
 
   boolean isPendingAllowed(Member member) {
     return blocked.contains(member);
+  }
+
+  /** Notes that a device rightly reports a document whose move no hub can send to it. */
+  void allowOutdated(Member device, Copy copy) {
+    outdated.add(device);
+    allowAlarm(copy.type(), copy.docId());
+  }
+
+  boolean isOutdated(Member device) {
+    return outdated.contains(device);
   }
 
   /** Notes a write that the hubs lack, and that its author knows of. */

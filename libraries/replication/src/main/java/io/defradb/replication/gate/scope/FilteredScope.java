@@ -5,6 +5,7 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The scope of a filter that fits its collection. */
 record FilteredScope(
@@ -69,7 +71,20 @@ record FilteredScope(
     if (last == 0) {
       return List.of();
     }
-    return last == Long.MAX_VALUE ? heads : headsAt(last, heads);
+    return last == Long.MAX_VALUE ? heads : headsAt(last, withDeparture(docId, last, heads));
+  }
+
+  /**
+   * Adds the commit that has moved a document out, because a summary can lack those between it and
+   * the heads. A peer that cannot merge it then reports that its copy is outdated.
+   */
+  private List<Cid> withDeparture(DocId docId, long seq, List<Cid> heads) {
+    HistoryCut cut = transaction.markers().of(collection.collectionId(), docId).cut();
+    return cut == null || !cut.isSummarized()
+        ? heads
+        : Stream.concat(heads.stream(), transaction.log().entry(seq).map(LogEntry::cid).stream())
+            .distinct()
+            .toList();
   }
 
   /** Returns the heads after a log entry, or only its commit if many commits have followed. */
