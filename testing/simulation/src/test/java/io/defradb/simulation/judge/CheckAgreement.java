@@ -1,6 +1,7 @@
 package io.defradb.simulation.judge;
 
 import io.defradb.db.account.Reason;
+import io.defradb.document.DocId;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.replication.CheckReport;
 import io.defradb.replication.CheckReport.Unverified.Cause;
@@ -25,7 +26,8 @@ record CheckAgreement(World world, Verdict verdict) {
   private static final String RULE = "fleet check disagrees with the judge";
 
   void require() {
-    FleetCheck check = checkPatiently();
+    FleetCheck first = checkPatiently();
+    FleetCheck check = hasMissedMove(first) ? checkAfterSelfChecks() : first;
     List<String> absent = new ArrayList<>(world.setup.hubs);
     world.hubs().forEach(it -> absent.remove(it.name));
     if (!check.absentHubs().equals(absent)) {
@@ -54,6 +56,23 @@ record CheckAgreement(World world, Verdict verdict) {
       check = check();
     }
     return check;
+  }
+
+  /**
+   * Returns whether a member lacks changes of a moved document. A returned commit leaves such a
+   * copy until the member's next check of its own, for which the verdict does not always wait.
+   */
+  private boolean hasMissedMove(FleetCheck check) {
+    return check.comparisons().stream()
+        .flatMap(it -> it.report().findings().stream())
+        .filter(it -> it.kind() == CheckReport.Kind.DIFFERENT)
+        .filter(it -> it.lacking() == CheckReport.Side.HERE)
+        .anyMatch(it -> world.ledger.sites(new DocId(it.docId())).size() > 1);
+  }
+
+  private FleetCheck checkAfterSelfChecks() {
+    world.run(Duration.ofMinutes(1));
+    return checkPatiently();
   }
 
   /** A device returns to its preferred hub at any time, and then closes the other connection. */
