@@ -332,4 +332,26 @@ class ReplacedDeviceTest {
         .contains("another member")
         .endsWith("Write the values again at a hub.");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"up", "both"})
+  void givenTheFirstValueOfThePredecessor_whenItsHistoryArrives_thenTheValueWins(String direction) {
+    apply(hub, YAML.replace("up}", direction + "}"));
+    SimulatedMember old = fleet.join("old", "", Map.of());
+    run(old);
+    old.kill();
+    hub.fleet().revoke("old", true, Confirmation.GIVEN);
+    SimulatedMember device = fleet.node("new");
+    device.start();
+    device.replica().addSchema(PUMP);
+    create(device, "p", "starting");
+
+    device.kill();
+    device.useFleet(invite(hub, "old", "", Map.of()));
+    device.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(pumps(hub)).containsExactly("starting 20").isEqualTo(pumps(device));
+    assertThat(device.replication().account().entries()).isEmpty();
+  }
 }

@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the writes of a device that was restored from an older copy. */
 class RestoredDeviceTest {
@@ -144,5 +146,113 @@ class RestoredDeviceTest {
     fleet.await("all is evicted again", () -> states(device).isEmpty());
 
     assertThat(states(fleet.hub)).containsExactlyInAnyOrder("alarm", "idle");
+  }
+
+  private static void set(SimulatedMember node, DocId docId, String... states) {
+    for (String state : states) {
+      node.replica().update("Pump", docId, "{\"state\":\"%s\"}".formatted(state));
+    }
+  }
+
+  /** A device that has lost some changes of a document by a restore, while its hub is stopped. */
+  private static final class Plant {
+    final SimulatedFleet fleet;
+    final SimulatedMember device;
+    final DocId docId;
+    private final SimulatedDisk.Copy copy;
+
+    Plant(String direction) {
+      String yaml =
+          YAML.replace("up}", direction + "}")
+              .replace("state: String", "state: String starts: Int @crdt(type: pncounter)");
+      fleet = new SimulatedFleet(1, yaml + "hubs: [{name: hub-a}]", true);
+      device = fleet.join("pump", "", Map.of());
+      docId = create(device, "p", "off");
+      fleet.run(Duration.ofSeconds(20));
+      copy = device.disk().copy();
+    }
+
+    void restore() {
+      fleet.run(Duration.ofSeconds(20));
+      fleet.hub.kill();
+      device.kill();
+      device.disk().restore(copy);
+      device.start();
+    }
+
+    void assertOutcome(String state, String... notes) {
+      fleet.hub.start();
+      fleet.run(Duration.ofMinutes(2));
+      assertThat(states(fleet.hub)).containsExactly(state);
+      assertThat(device.replication().account().entries()).isEmpty();
+      assertThat(SimulatedFleet.find(fleet.hub, "pump").orElseThrow().report().notes())
+          .zipSatisfy(List.of(notes), (note, cause) -> assertThat(note).contains(cause));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"up, slow", "both, slow", "up, slow fast", "up, slow fast slow"})
+  void givenWritesThatEqualLostCommits_whenTheLaterOnesReturn_thenTheLastWriteWins(
+      String direction, String written) {
+    var plant = new Plant(direction);
+    set(plant.device, plant.docId, "slow", "fast", "slow", "stopped");
+    plant.restore();
+    String[] states = written.split(" ");
+
+    set(plant.device, plant.docId, states);
+
+    plant.assertOutcome(states[states.length - 1]);
+  }
+
+  @Test
+  void givenAnEqualValueWithAnIncrement_whenItIsRepeated_thenEachIncrementCountsOnce() {
+    var plant = new Plant("up");
+    String start = "{\"state\":\"slow\",\"starts\":1}";
+    plant.device.replica().update("Pump", plant.docId, start);
+    set(plant.device, plant.docId, "fast");
+    plant.restore();
+
+    plant.device.replica().update("Pump", plant.docId, start);
+
+    plant.assertOutcome("slow");
+    assertThat(plant.fleet.hub.replica().state().get("Pump"))
+        .allMatch(it -> it.get("starts").asInt() == 2);
+  }
+
+  @Test
+  void givenNoWriteSinceTheRestore_whenTheLostCommitsReturn_thenTheyStayWithoutANote() {
+    var plant = new Plant("up");
+    set(plant.device, plant.docId, "slow", "fast");
+
+    plant.restore();
+
+    plant.assertOutcome("fast");
+  }
+
+  @Test
+  void givenAnEqualWriteAndARestart_whenTheLostCommitsReturn_thenTheDeviceHasANote() {
+    var plant = new Plant("up");
+    set(plant.device, plant.docId, "slow", "fast");
+    plant.restore();
+    set(plant.device, plant.docId, "slow");
+    plant.fleet.run(Duration.ofSeconds(5));
+
+    plant.device.stop();
+    plant.device.start();
+
+    plant.assertOutcome("fast", "lost_write");
+  }
+
+  @Test
+  void givenAnEqualWrite_whenAHubHasWrittenAfterTheLostCommits_thenTheDeviceHasANote() {
+    var plant = new Plant("both");
+    set(plant.device, plant.docId, "slow", "fast");
+    plant.fleet.await("the hub has it", () -> states(plant.fleet.hub).contains("fast"));
+    set(plant.fleet.hub, plant.docId, "stopped");
+    plant.restore();
+
+    set(plant.device, plant.docId, "slow");
+
+    plant.assertOutcome("stopped", "lost_write");
   }
 }

@@ -548,7 +548,7 @@ class RestoredHubTest {
 
   @ParameterizedTest
   @CsvSource({"update, false", "update, true", "create, true", "nothing, true"})
-  void givenAWriteThatEqualsALostCommit_whenLaterLostCommitsReplaceIt_thenTheHubHasANote(
+  void givenAWriteThatEqualsALostCommit_whenLaterLostCommitsReplaceIt_thenItWinsOrHasANote(
       String write, boolean isRestarted) {
     SimulatedMember panel = fleet.join("panel", "panel", Map.of());
     fleet.run(Duration.ofSeconds(35));
@@ -581,7 +581,13 @@ class RestoredHubTest {
     fleet.run(Duration.ofMinutes(2));
 
     assertThat(readings(hub)).isEqualTo(readings(panel));
-    assertThat(lostWrites()).isEqualTo(write.equals("nothing") ? List.of() : List.of(docId.text()));
+    boolean isUncertain = isRestarted && !write.equals("nothing");
+    assertThat(lostWrites()).isEqualTo(isUncertain ? List.of(docId.text()) : List.of());
+    if (!write.equals("create")) {
+      assertThat(hub.replica().state().get(READING))
+          .extracting(it -> it.get("note").asText())
+          .containsExactly(isRestarted ? "1" : "0");
+    }
   }
 
   @ParameterizedTest

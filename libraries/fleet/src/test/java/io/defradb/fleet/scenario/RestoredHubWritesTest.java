@@ -218,4 +218,17 @@ class RestoredHubWritesTest {
     plant.fleet.run(Duration.ofSeconds(30));
     assertThat(plant.hub.replication().warnings()).isEmpty();
   }
+
+  @Test
+  void givenAWriteThatEqualsALostCommit_whenTheLaterOnesReturn_thenItWinsWithoutANote() {
+    var plant = new Plant("both", 1);
+    set(plant.hub, plant.old, "open", "done");
+    plant.restore();
+    set(plant.hub, plant.old, "open");
+
+    plant.startOthers();
+
+    assertThat(states(plant.hub)).containsExactly("open").isEqualTo(states(plant.pump));
+    plant.assertNothingReported(plant.hub);
+  }
 }

@@ -16,6 +16,7 @@ import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.job.restore.CommitRecovery;
 import io.defradb.replication.job.restore.CommitReturn;
 import io.defradb.replication.job.restore.HubWrites;
+import io.defradb.replication.job.restore.LostWrites;
 import io.defradb.replication.job.restore.SignedHeads;
 import io.defradb.replication.job.restore.TruncatedHistories;
 import io.defradb.replication.job.retention.FetchFilter;
@@ -87,9 +88,17 @@ final class PushingServices implements AutoCloseable {
             context.settings().retryIntervals(),
             transport.filters);
     var own = new FetchFilter(receiving.returns, context.clock(), true);
+    LostWrites lostWrites = LostWrites.atStart(database, receiving.warnings, did);
     var commitReturn =
         new CommitReturn(
-            database, transport.views, own, receiving.rights, replicators, did, List.of(), workers);
+            database,
+            transport.views,
+            own,
+            receiving.rights,
+            replicators,
+            lostWrites,
+            List.of(),
+            workers);
     truncated = new TruncatedHistories(host, commitReturn, context.scheduler());
     recovery =
         new CommitRecovery(
@@ -112,13 +121,12 @@ final class PushingServices implements AutoCloseable {
     hubWrites =
         new HubWrites(
             database,
-            did,
             context.served().feedId(),
             () -> transport.views.rules().members().isHub(host.id()),
             transport.views.rules().members(),
             context.clock(),
             recovery,
-            receiving.warnings,
+            lostWrites,
             context.scheduler());
     logGrowth = context.events().subscribe(advanced -> hubWrites.request());
     changes =

@@ -29,7 +29,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +37,6 @@ import org.slf4j.Logger;
  * Fetches those of the commits that a peer has from this node which this node has lost, and reports
  * the ones that do not return. Thread-safe.
  *
- * @param self this node's DID; empty if it has none
  * @param predecessors the DIDs of the devices that this node replaces, whose commits count as its
  *     own
  */
@@ -48,18 +46,19 @@ public record CommitReturn(
     DocumentFetcher fetcher,
     RightsExchange rights,
     Replicators replicators,
-    String self,
+    LostWrites lostWrites,
     List<String> predecessors,
     Executor workers) {
   private static final Logger LOG = Loggers.get("net");
 
   /** Returns the same service for a device that replaces others. */
   CommitReturn replacing(List<String> dids) {
-    return new CommitReturn(database, views, fetcher, rights, replicators, self, dids, workers);
+    return new CommitReturn(
+        database, views, fetcher, rights, replicators, lostWrites.replacing(dids), dids, workers);
   }
 
   private Set<String> signers() {
-    return Stream.concat(Stream.of(self), predecessors.stream()).collect(Collectors.toSet());
+    return lostWrites.signers();
   }
 
   /** Fetches the lost commits, and returns whether no later attempt is needed. Reads the store. */
@@ -206,7 +205,7 @@ public record CommitReturn(
       }
       applied++;
       if (docId != null && !isOfOtherMember(commit)) {
-        new LostWrites(database, self, signers())
+        lostWrites
             .repeat(collection, docId, commit.cid())
             .ifPresent(problem -> replicators.warn(peer, problem));
       }

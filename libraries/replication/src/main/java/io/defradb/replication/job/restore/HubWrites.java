@@ -18,10 +18,8 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LogBatch;
 import io.defradb.replication.LoggedCollection;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.Members;
 import io.defradb.replication.gate.problem.Cure;
-import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -31,8 +29,10 @@ import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -60,7 +60,7 @@ public final class HubWrites {
   private final RestorePoint restore;
   private final BooleanSupplier isHub;
   private final ReturnedDeletions deletions;
-  private final Warnings warnings;
+  private final LostWrites lostWrites;
   private final Task task;
   private volatile Consumer<Set<String>> onSigners = signers -> {};
   private volatile long position;
@@ -68,22 +68,20 @@ public final class HubWrites {
   /** The stored position; -1 = none. */
   private volatile long stored;
 
-  /** Creates the job. {@code self} is this node's DID, or empty if it has none. */
+  /** Creates the job while the node starts. */
   public HubWrites(
       Database database,
-      String self,
       String feedId,
       BooleanSupplier isHub,
       Members members,
       InstantSource clock,
       CommitRecovery recovery,
-      Warnings warnings,
+      LostWrites lostWrites,
       Scheduler scheduler) {
     this.database = database;
-    this.self = self;
+    this.self = lostWrites.self();
     this.isHub = isHub;
     this.deletions = recovery.deletions();
-    this.warnings = warnings;
     this.task = scheduler.task("Looking for displaced writes", Backoff.LOCAL, () -> run().now());
     long newest = database.read(transaction -> transaction.log().newestSeq());
     ByteSource in =
@@ -95,6 +93,7 @@ public final class HubWrites {
     position = in == null ? newest : Math.min(stored, newest);
     var start = new RestorePoint(feedId, newest, false, clock.instant());
     restore = in == null ? start : start.after(in, members);
+    this.lostWrites = lostWrites.since(restore);
     if (in != null) {
       store(position);
     }
@@ -128,11 +127,14 @@ public final class HubWrites {
       }
     }
     onSigners.accept(signers);
-    found.stream().filter(Received::isReturned).forEach(this::examineReturned);
+    Map<DocId, Received> lastReturned = new LinkedHashMap<>();
+    found.stream().filter(Received::isReturned).forEach(it -> lastReturned.put(it.docId, it));
+    lastReturned.values().forEach(this::repeatLost);
+    found.stream().filter(Received::isReturned).forEach(this::recordDeletion);
     found.forEach(this::warnOfDisplaced);
     database
         .read(transaction -> new ReplacedWrites(transaction, self, restore.seq()).find(candidates))
-        .forEach(it -> warn(it.collection(), it.docId(), it.detail(), Cure.NONE));
+        .forEach(it -> lostWrites.warn(it.collection(), it.docId(), it.detail(), Cure.NONE));
     position = batch.lastSeq();
     if (!found.isEmpty()
         || !candidates.isEmpty()
@@ -199,12 +201,18 @@ public final class HubWrites {
         .isPresent();
   }
 
-  private void examineReturned(Received commit) {
+  private void repeatLost(Received commit) {
     CollectionVersion collection = commit.collection;
-    new LostWrites(database, self, Set.of(self))
+    lostWrites
         .repeat(collection, commit.docId, commit.cid)
         .ifPresent(
-            problem -> warn(collection.name(), commit.docId.text(), problem.detail(), Cure.NONE));
+            problem ->
+                lostWrites.warn(
+                    collection.name(), commit.docId.text(), problem.detail(), Cure.NONE));
+  }
+
+  private void recordDeletion(Received commit) {
+    CollectionVersion collection = commit.collection;
     deletions.recordLosses(
         PeerId.parse(commit.peerId),
         List.of(
@@ -218,7 +226,7 @@ public final class HubWrites {
       var cure = new Cure(Cure.Kind.REWRITTEN, field);
       if (!commit.collection.isSecret(field)
           && !database.read(it -> cure.hasHappened(it, commit.collection.name(), commit.docId))) {
-        warn(
+        lostWrites.warn(
             commit.collection.name(),
             commit.docId.text(),
             "a write of this hub did not win against a concurrent commit. Write the value again if"
@@ -227,11 +235,6 @@ public final class HubWrites {
             cure);
       }
     }
-  }
-
-  private void warn(String collection, String docId, String detail, Cure cure) {
-    warnings.add(
-        Cause.LOST_WRITE.label(), collection, docId, detail, Warnings.Lifetime.PASSING, cure);
   }
 
   /** Stores the position, unless the disk is full. The next start then reads more entries. */

@@ -8,6 +8,7 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.FeedOrigins;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
@@ -21,22 +22,61 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.gate.problem.Cure;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Repeats the writes that a restored node or a replacing device has made before the earlier commits
  * arrived, and that have lost against them. Such a write is the later one, although its commit is
- * lower.
+ * lower. A write that {@link EqualWrites} finds gets a warning instead if it may be the older one.
  *
  * @param self this node's DID
  * @param signers the DIDs of this node, and of the devices that it replaces
+ * @param restoredSeq the end of the log at the earliest start that may have followed a restore
+ * @param startSeq the end of the log when the node started
  */
-record LostWrites(Database database, String self, Set<String> signers) {
+public record LostWrites(
+    Database database,
+    Warnings warnings,
+    String self,
+    Set<String> signers,
+    long restoredSeq,
+    long startSeq) {
+  private static final String REPLACED =
+      "changes that this node had lost by a restore or a replacement have replaced a write that it may have made"
+          + " after them. Write the value again if it is needed";
+
+  /** Creates the service while the node starts. {@code self} is empty if it has no DID. */
+  public static LostWrites atStart(Database database, Warnings warnings, String self) {
+    try (Transaction transaction = database.begin(true)) {
+      long startSeq = transaction.log().newestSeq();
+      long renewedSeq =
+          FeedOrigins.read(transaction.local()).values().stream().findFirst().orElse(startSeq);
+      long restoredSeq = Math.min(renewedSeq, ReturnedDeletions.copySeq(transaction, startSeq));
+      return new LostWrites(database, warnings, self, Set.of(self), restoredSeq, startSeq);
+    }
+  }
+
+  /** Returns the same service for a device that replaces others. */
+  LostWrites replacing(List<String> dids) {
+    Set<String> all = Stream.concat(Stream.of(self), dids.stream()).collect(Collectors.toSet());
+    return new LostWrites(database, warnings, self, all, restoredSeq, startSeq);
+  }
+
+  /** Returns the same service for a hub, which has its own {@link RestorePoint}. */
+  LostWrites since(RestorePoint restore) {
+    return new LostWrites(database, warnings, self, signers, restore.seq(), startSeq);
+  }
+
   /**
    * Writes the lost values of a document again, in one new commit.
    *
@@ -84,27 +124,49 @@ record LostWrites(Database database, String self, Set<String> signers) {
         return;
       }
       Map<String, Value> lost = new TreeMap<>();
+      var equal = new EqualWrites(commits, tip, self, signers);
       for (CommitReader.FieldHeads field : heads.fields()) {
-        int place = collection.indexOf(field.fieldName());
-        Cid written = localHead(field.heads(), tip, commits).orElse(null);
-        if (written != null && place >= 0 && !collection.fields().get(place).crdt().isCounter()) {
-          Block block = commits.block(written).orElseThrow();
-          Value value =
-              ValueCbor.decode(
-                  StoredFields.kind(collection.fields().get(place)),
-                  SealedBlocks.isSealed(block)
-                      ? FieldKeys.of(transaction, collection).open(block)
-                      : transaction.merger().value(written));
-          if (!value.equals(document.value(place))) {
-            lost.put(field.fieldName(), value);
+        String name = field.fieldName();
+        int place = collection.indexOf(name);
+        if (place < 0 || collection.fields().get(place).crdt().isCounter()) {
+          continue;
+        }
+        Function<Cid, Optional<Value>> unlessShown =
+            block ->
+                Optional.of(value(transaction, collection, place, block))
+                    .filter(value -> !value.equals(document.value(place)));
+        Optional<Cid> written = localHead(field.heads(), tip, commits);
+        EqualWrites.Written replaced = equal.replaced(field.heads(), restoredSeq).orElse(null);
+        if (written.isEmpty() && replaced != null) {
+          if (equal.isLatest(replaced.entry(), field.heads(), startSeq)) {
+            written = Optional.of(replaced.block());
+          } else if (collection.isSecret(name) || unlessShown.apply(replaced.block()).isPresent()) {
+            warn(collection.name(), docId.text(), REPLACED, Cure.NONE);
           }
         }
+        written.flatMap(unlessShown).ifPresent(value -> lost.put(name, value));
       }
       if (!lost.isEmpty()) {
         transaction.writer(Principal.NODE).update(collection, docId, lost);
         transaction.commit();
       }
     }
+  }
+
+  private static Value value(
+      Transaction transaction, CollectionVersion collection, int place, Cid written) {
+    Block block = transaction.commits().block(written).orElseThrow();
+    return ValueCbor.decode(
+        StoredFields.kind(collection.fields().get(place)),
+        SealedBlocks.isSealed(block)
+            ? FieldKeys.of(transaction, collection).open(block)
+            : transaction.merger().value(written));
+  }
+
+  /** Adds a document to the node's note of lost writes. */
+  void warn(String collection, String docId, String detail, Cure cure) {
+    warnings.add(
+        Cause.LOST_WRITE.label(), collection, docId, detail, Warnings.Lifetime.PASSING, cure);
   }
 
   /**

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the lost writes of a hub of which no concurrent head is left. A write that equals a lost
- * commit is that commit, so the later lost commits replace it. A summary keeps only the winning
- * head of a field.
+ * commit is that commit, so a lost deletion can follow it. A summary keeps only the winning head of
+ * a field.
  *
  * @param self this node's DID
  * @param restoredSeq see {@link RestorePoint#seq}
@@ -55,7 +55,7 @@ record ReplacedWrites(Transaction transaction, String self, long restoredSeq) {
             .filter(it -> !it.isSecret(conflict.field()) && isDropped(it, entry, conflict))
             .ifPresent(it -> found.add(problem(it, entry, SUMMARIZED + conflict.field())));
       }
-      if (self.equals(entry.signer())) {
+      if (self.equals(entry.signer()) && entry.op() == LogEntry.Op.DELETE) {
         lastReturned.put(docId(entry), entry);
       }
     }
@@ -84,31 +84,16 @@ record ReplacedWrites(Transaction transaction, String self, long restoredSeq) {
             .isPresent();
   }
 
-  /**
-   * Returns whether a returned commit follows a write since the restore that is no longer shown.
-   */
+  /** Returns whether a returned deletion follows a write since the restore, and is not reported. */
   private boolean replacesNewWrite(CollectionVersion collection, LogEntry returned) {
     DocId docId = docId(returned);
     var own = new OwnCommits(transaction.commits());
-    if (returned.op() != LogEntry.Op.DELETE) {
-      return own.hasAny(
-          returned.heads(),
-          restoredSeq,
-          write -> write.fields().stream().anyMatch(field -> isReplaced(collection, docId, field)));
-    }
     var account = new AccountStore(transaction);
     List<Cid> heads = transaction.commits().compositeHeads(docId).orElse(List.of());
     return heads.size() == 1
         && own.hasAny(returned.heads(), restoredSeq, write -> true)
         && Stream.of(Reason.DELETED_ID, Reason.DELETED_DOCUMENT)
             .noneMatch(reason -> account.isShown(reason, collection.name(), docId));
-  }
-
-  private boolean isReplaced(CollectionVersion collection, DocId docId, String field) {
-    List<LogEntry> writers = writers(docId, field);
-    return collection.field(field).filter(it -> !it.crdt().isCounter()).isPresent()
-        && !writers.isEmpty()
-        && writers.stream().noneMatch(OwnCommits::isOwn);
   }
 
   /** Returns the entries of the commits that have written the heads of a field. */

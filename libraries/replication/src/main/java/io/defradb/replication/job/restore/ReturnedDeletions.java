@@ -51,12 +51,13 @@ final class ReturnedDeletions {
   /** Reads the stored start. {@code startSeq} is the end of the log when the node started. */
   ReturnedDeletions(Database database, long startSeq) {
     this.database = database;
-    this.copySeq =
-        database.read(
-            transaction -> {
-              byte[] stored = transaction.local().get(Space.REPLICATOR, START_KEY);
-              return stored == null ? startSeq : new ByteSource(stored).varint();
-            });
+    this.copySeq = database.read(transaction -> copySeq(transaction, startSeq));
+  }
+
+  /** Returns the end of the log at the first start since the last recovery. */
+  static long copySeq(Transaction transaction, long startSeq) {
+    byte[] stored = transaction.local().get(Space.REPLICATOR, START_KEY);
+    return stored == null ? startSeq : new ByteSource(stored).varint();
   }
 
   /** Stores the start, because the node may be restarted before it reaches a peer. */

@@ -1,0 +1,108 @@
+package io.defradb.replication.job.restore;
+
+import io.defradb.dag.Block;
+import io.defradb.db.CommitReader;
+import io.defradb.db.account.OwnCommits;
+import io.defradb.db.log.LogEntry;
+import io.defradb.multiformats.Cid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Finds the writes that returned commits have replaced without a conflict. A value that is written
+ * on the same parents as a lost one has the same block, so the later lost blocks follow it.
+ *
+ * @param tip the entry of a commit that this node had lost, or that a predecessor has made
+ * @param self this node's DID
+ * @param signers the DIDs of this node, and of the devices that it replaces
+ */
+record EqualWrites(CommitReader commits, LogEntry tip, String self, Set<String> signers) {
+  /** A search of a field's history ends after this many blocks. */
+  private static final int SEARCHED_MAX = 100_000;
+
+  /** A block of a field, with the entry of the commit that has stored it. */
+  record Written(Cid block, LogEntry entry) {}
+
+  /**
+   * Returns this node's last write of a field, if a lost commit follows it.
+   *
+   * @param restoredSeq the log position up to which all writes are older than this node's own lost
+   *     commits
+   */
+  Optional<Written> replaced(List<Cid> heads, long restoredSeq) {
+    long afterSeq = signers.size() > 1 && !self.equals(tip.signer()) ? 0 : restoredSeq;
+    TreeMap<Long, Open> open = new TreeMap<>();
+    heads.forEach(head -> add(open, head, List.of()));
+    for (int i = 0; i < SEARCHED_MAX && !open.isEmpty() && open.lastKey() > afterSeq; i++) {
+      Open newest = open.pollLastEntry().getValue();
+      LogEntry entry = newest.written.entry;
+      if (OwnCommits.isOwn(entry)) {
+        return Optional.of(newest.written)
+            .filter(it -> newest.children.stream().anyMatch(child -> hides(child, entry)));
+      }
+      for (Cid parent : commits.block(newest.written.block).map(Block::heads).orElse(List.of())) {
+        add(open, parent, List.of(entry));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A block that the search has reached, with the entries of the blocks that name it. */
+  private record Open(Written written, List<LogEntry> children) {}
+
+  private void add(Map<Long, Open> open, Cid block, List<LogEntry> children) {
+    commits
+        .entry(block)
+        .ifPresent(
+            entry ->
+                open.computeIfAbsent(
+                        entry.seq(), seq -> new Open(new Written(block, entry), new ArrayList<>()))
+                    .children
+                    .addAll(children));
+  }
+
+  /** A predecessor whose commit follows this node's signature has really received the write. */
+  private boolean hides(LogEntry child, LogEntry write) {
+    return isLost(child)
+        && !(isInherited(child) && self.equals(write.signer()) && follows(child, write));
+  }
+
+  /**
+   * Returns whether a replaced write is certainly later than all heads of its field. A write of an
+   * earlier run may have been part of the restored copy. A write that follows returned commits may
+   * be a repetition, which is as old as its original.
+   *
+   * @param startSeq the end of the log when the node started
+   */
+  boolean isLatest(LogEntry write, List<Cid> heads, long startSeq) {
+    var own = new OwnCommits(commits);
+    boolean isNew =
+        write.seq() > startSeq
+            && signers.stream().noneMatch(it -> own.hasReceived(cid(write), startSeq, it));
+    return heads.stream()
+        .map(commits::entry)
+        .allMatch(head -> head.filter(it -> isInherited(it) || (isNew && isLost(it))).isPresent());
+  }
+
+  private boolean isLost(LogEntry entry) {
+    return self.equals(entry.signer()) || isInherited(entry) || follows(tip, entry);
+  }
+
+  private boolean isInherited(LogEntry entry) {
+    String signer = entry.signer();
+    return signer != null && !signer.equals(self) && signers.contains(signer);
+  }
+
+  private boolean follows(LogEntry later, LogEntry earlier) {
+    return new OwnCommits(commits).contains(cid(later), earlier);
+  }
+
+  private static Cid cid(LogEntry entry) {
+    return Objects.requireNonNull(entry.cid());
+  }
+}
