@@ -14,6 +14,7 @@ import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.replication.testing.RetentionNodes;
+import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -148,6 +149,27 @@ class ReplacedDeviceTest {
     hub.replica().delete("Pump", docId);
 
     fleet.run(Duration.ofMinutes(2));
+
+    assertThat(device.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenAnotherMembersDeletion_whenItWasReturnedToARestoredHub_thenNothingIsLost() {
+    apply(hub, YAML.replace("up}", "both}"));
+    SimulatedMember device = fleet.replace(hub, fleet.join("pump", "", Map.of()));
+    fleet.run(Duration.ofMinutes(1));
+    SimulatedDisk.Copy backup = hub.disk().copy();
+    DocId docId = create(device, "p", "running");
+    awaitPumps(hub, "running 1");
+    hub.replica().delete("Pump", docId);
+    fleet.run(Duration.ofMinutes(1));
+    hub.kill();
+    hub.disk().restore(backup);
+    hub.start();
+    fleet.run(Duration.ofMinutes(1));
+
+    apply(hub, YAML.replace("up}", "both, filter: \"name = 'p'\"}"));
+    fleet.run(Duration.ofMinutes(11));
 
     assertThat(device.replication().account().entries()).isEmpty();
   }

@@ -196,7 +196,7 @@ public final class CommitRecovery implements ConnectionListener {
     private final Task task;
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
-    /** A later target, and a pass that begins again, also list commits of this run. */
+    /** A later target, and a later pass, can also list commits of this run. */
     private volatile boolean listsEarlierRunsOnly = !deletions.hasEnded();
 
     /**
@@ -316,7 +316,6 @@ public final class CommitRecovery implements ConnectionListener {
     }
 
     private void beginAgain() {
-      listsEarlierRunsOnly = false;
       firstEnd = null;
       isRecovered = false;
     }
@@ -410,7 +409,9 @@ public final class CommitRecovery implements ConnectionListener {
       if (listsEarlierRunsOnly) {
         deletions.noteCreations(page);
       }
-      deletions.recordLosses(peer, page.commits());
+      CommitReturn returns = commitReturn.replacing(predecessors);
+      deletions.recordLosses(
+          peer, page.commits().stream().filter(it -> !returns.isOfOtherMember(it)).toList());
       if (!page.commits().isEmpty()) {
         onFetched.accept(peer);
       }
@@ -432,6 +433,9 @@ public final class CommitRecovery implements ConnectionListener {
     private Outcome passed(boolean isComplete) {
       isRecovered = isComplete;
       hasPassed = true;
+      if (firstEnd != null) { // all pages were read
+        listsEarlierRunsOnly = false;
+      }
       started.complete(true);
       return isComplete ? Outcome.DONE : Outcome.RETRY;
     }

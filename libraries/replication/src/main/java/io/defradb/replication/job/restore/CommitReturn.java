@@ -229,7 +229,7 @@ public record CommitReturn(
   }
 
   /** Returns whether this node has only passed a commit on, so that it merges as usual. */
-  private boolean isOfOtherMember(SentCommit commit) {
+  boolean isOfOtherMember(SentCommit commit) {
     return database
         .read(transaction -> transaction.commits().entry(commit.cid()))
         .map(LogEntry::signer)
