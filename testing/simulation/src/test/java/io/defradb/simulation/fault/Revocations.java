@@ -35,12 +35,25 @@ public final class Revocations implements Feature {
   @Override
   public void finish() {
     Type task = world.setup.type("Task");
-    for (Member revoked : world.running().filter(member -> !member.isActive()).toList()) {
+    for (Member revoked : world.running().filter(this::isExcluded).toList()) {
       world
           .applications
           .create(revoked, task, world.applications.fresh(revoked, task, dice))
           .ifPresent(late::add);
     }
+  }
+
+  /**
+   * Returns whether a member's revocation is in force. A hub can lose it together with the member's
+   * join, and the operator repeats it only when that hub lists the member again.
+   */
+  private boolean isExcluded(Member member) {
+    Member.Revocation revocation = member.revocation().orElse(null);
+    return revocation != null
+        && world
+            .hubs()
+            .filter(hub -> hub.hasLostDataSince(revocation.time()))
+            .allMatch(hub -> world.operator.row(hub, member).isPresent());
   }
 
   @Override
