@@ -66,6 +66,54 @@ class RecreatedKeyTest {
     assertThat(speeds(hub)).filteredOn(speed -> speed != 1).containsExactly(51);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 280})
+  void givenATruncatedDevice_whenItCreatesKeysWithTheirFirstValues_thenTheseWin(int count) {
+    set(device, create(count + 1, 50), 51);
+    settle();
+    device.retention().truncate("Pump", Principal.NODE, false);
+
+    create(count, 50);
+    settle();
+
+    assertThat(speeds(device)).hasSize(count).containsOnly(50);
+    assertThat(speeds(hub)).filteredOn(speed -> speed != 50).containsExactly(51);
+    assertThat(device.replication().warnings()).isEmpty();
+  }
+
+  @Test
+  void givenATruncatedDeletion_whenTheKeyIsCreatedEqually_thenTheDeviceKeepsAndReportsIt() {
+    device.replica().delete("Pump", create(1, 50).get(0));
+    settle();
+    device.retention().truncate("Pump", Principal.NODE, false);
+
+    create(1, 50);
+    settle();
+
+    assertThat(device.replication().account().entries()).hasSize(1);
+    assertThat(device.replica().state().get("Pump"))
+        .singleElement()
+        .matches(it -> !it.get("_deleted").asBoolean());
+  }
+
+  @Test
+  void givenAnEqualCreationAndARestart_whenTheTruncatedCommitsReturn_thenTheDeviceHasANote() {
+    set(device, create(1, 50), 51);
+    settle();
+    device.retention().truncate("Pump", Principal.NODE, false);
+    hub.stop();
+    create(1, 50);
+    device.stop();
+    device.start();
+
+    hub.start();
+    settle();
+    settle();
+
+    assertThat(speeds(hub)).containsExactly(51);
+    assertThat(device.replication().warnings()).anyMatch(it -> it.cause().equals("lost_write"));
+  }
+
   @Test
   void givenATruncatedDevice_whenItsWriteLosesAgainstTheHub_thenItIsNotRepeated() {
     List<DocId> pumps = create(1, 50);

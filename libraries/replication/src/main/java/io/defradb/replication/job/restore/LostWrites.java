@@ -52,7 +52,7 @@ public record LostWrites(
     long restoredSeq,
     long startSeq) {
   private static final String REPLACED =
-      "changes that this node had lost by a restore or a replacement have replaced a write that it may have made"
+      "changes that this node had lost by a restore, a truncation or a replacement have replaced a write that it may have made"
           + " after them. Write the value again if it is needed";
 
   /** Creates the service while the node starts. {@code self} is empty if it has no DID. */
@@ -124,6 +124,10 @@ public record LostWrites(
         return;
       }
       Map<String, Value> lost = new TreeMap<>();
+      long afterSeq =
+          TruncatedHistories.mayBeRecreated(transaction, collection, heads.composite())
+              ? 0
+              : restoredSeq;
       var equal = new EqualWrites(commits, tip, self, signers);
       for (CommitReader.FieldHeads field : heads.fields()) {
         String name = field.fieldName();
@@ -136,7 +140,7 @@ public record LostWrites(
                 Optional.of(value(transaction, collection, place, block))
                     .filter(value -> !value.equals(document.value(place)));
         Optional<Cid> written = localHead(field.heads(), tip, commits);
-        EqualWrites.Written replaced = equal.replaced(field.heads(), restoredSeq).orElse(null);
+        EqualWrites.Written replaced = equal.replaced(field.heads(), afterSeq).orElse(null);
         if (written.isEmpty() && replaced != null) {
           if (equal.isLatest(replaced.entry(), field.heads(), startSeq)) {
             written = Optional.of(replaced.block());

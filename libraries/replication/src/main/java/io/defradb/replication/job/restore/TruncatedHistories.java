@@ -1,18 +1,30 @@
 package io.defradb.replication.job.restore;
 
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.OwnCommits;
+import io.defradb.db.account.Reason;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.db.log.LogEntry;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LogBatch;
+import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.gate.reader.WrittenDocuments;
+import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.schedule.Backoff;
@@ -23,7 +35,9 @@ import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,11 +49,19 @@ import java.util.stream.Collectors;
  * Fetches the earlier commits of keys that a device has truncated and created again, so that its
  * new writes are repeated and win. No flow returns them if the collection only flows up. The sign
  * is a lost write that a hub has reported. Only a few of those are listed, so all stored documents
- * of the collection are examined once one has lost for this reason. Thread-safe.
+ * of the collection are examined once one has lost for this reason. A creation that equals the
+ * earlier one gives no such sign, so the device also asks a hub about each key that it creates.
+ * Thread-safe.
+ *
+ * <pre>
+ * 't' -> the position up to which the creations in the log are examined, in the space of replicators
+ * </pre>
  */
 public final class TruncatedHistories {
   private static final Backoff BACKOFF =
       Backoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(10));
+
+  private static final byte[] KEY = {'t'};
 
   private final Host host;
   private final CommitReturn commitReturn;
@@ -58,7 +80,7 @@ public final class TruncatedHistories {
     this.task = scheduler.task("Fetching truncated histories", BACKOFF, this::run);
   }
 
-  /** Looks for new lost writes. Call it periodically. Reads the store. */
+  /** Looks for new lost writes and creations. Call it periodically. Reads the store. */
   public void poll() {
     if (!database.read(this::truncated).isEmpty()) {
       task.request();
@@ -67,11 +89,29 @@ public final class TruncatedHistories {
 
   private List<CollectionVersion> truncated(Transaction transaction) {
     return transaction.catalog().active().stream()
-        .filter(it -> it.identity().hasKey() && commitReturn.views().rules().flows().onlySends(it))
         .filter(
             it ->
-                new RetentionRecords(transaction, it).get(RetentionRecords.Figure.TRUNCATED_AT) > 0)
+                isTruncated(transaction, it) && commitReturn.views().rules().flows().onlySends(it))
         .toList();
+  }
+
+  private static boolean isTruncated(Transaction transaction, CollectionVersion collection) {
+    return collection.identity().hasKey()
+        && new RetentionRecords(transaction, collection).get(RetentionRecords.Figure.TRUNCATED_AT)
+            > 0;
+  }
+
+  private static long position(Transaction transaction) {
+    byte[] stored = transaction.local().get(Space.REPLICATOR, KEY);
+    return stored == null ? 0 : new ByteSource(stored).varint();
+  }
+
+  /** Returns whether this node has created a key after a truncation, and has asked no hub yet. */
+  static boolean mayBeRecreated(
+      Transaction transaction, CollectionVersion collection, List<Cid> heads) {
+    return isTruncated(transaction, collection)
+        && new OwnCommits(transaction.commits())
+            .hasAny(heads, position(transaction), entry -> entry.op() == LogEntry.Op.CREATE);
   }
 
   private CompletionStage<Outcome> run() {
@@ -96,7 +136,81 @@ public final class TruncatedHistories {
       }
     }
     examined.retainAll(listed);
-    return all.thenApply(hasAll -> hasAll ? Outcome.DONE : Outcome.RETRY);
+    return all.thenComposeAsync(
+        hasAll -> examineCreations().thenApply(outcome -> hasAll ? outcome : Outcome.RETRY),
+        workers);
+  }
+
+  /** Fetches the earlier commits of the stored documents that the next part of the log creates. */
+  private CompletionStage<Outcome> examineCreations() {
+    List<PeerId> peers =
+        commitReturn.replicators().peers().stream().filter(host::isConnected).toList();
+    if (peers.isEmpty()) {
+      return Outcome.DONE.now();
+    }
+    Map<CollectionVersion, List<DocId>> created = new LinkedHashMap<>();
+    LogBatch batch = database.read(transaction -> readCreations(transaction, peers, created));
+    if (created.isEmpty() && !batch.isFull()) {
+      return Outcome.DONE.now();
+    }
+    CompletionStage<?> all = CompletableFuture.completedFuture(true);
+    for (PeerId peer : peers) {
+      for (Map.Entry<CollectionVersion, List<DocId>> next : created.entrySet()) {
+        all =
+            all.thenComposeAsync(done -> fetchEach(peer, next.getKey(), next.getValue()), workers);
+      }
+    }
+    return all.thenApplyAsync(
+        done -> {
+          // A commit that a connected hub does not return has a warning, and must not block others.
+          if (!peers.stream().allMatch(host::isConnected)) {
+            return Outcome.RETRY;
+          }
+          byte[] position = new ByteSink().varint(batch.lastSeq()).toBytes();
+          ConflictRetry.OWN.commit(database, it -> it.local().put(Space.REPLICATOR, KEY, position));
+          return batch.isFull() ? Outcome.AGAIN : Outcome.DONE;
+        },
+        workers);
+  }
+
+  /** Reads only pushed entries, because a push reports a key that is deleted at the hub. */
+  private LogBatch readCreations(
+      Transaction transaction, List<PeerId> peers, Map<CollectionVersion, List<DocId>> created) {
+    long position = position(transaction);
+    long pushed =
+        peers.stream().mapToLong(it -> new PushProgress(transaction, it).cursor()).max().orElse(0);
+    List<LogEntry> entries =
+        LogBatch.read(transaction, position).entries().stream()
+            .filter(it -> it.seq() <= pushed)
+            .toList();
+    var batch =
+        new LogBatch(entries, entries.isEmpty() ? position : entries.get(entries.size() - 1).seq());
+    var account = new AccountStore(transaction);
+    List<CollectionVersion> collections = truncated(transaction);
+    for (LogEntry entry : batch.entries()) {
+      DocId docId = entry.docId();
+      if (docId != null && entry.op() == LogEntry.Op.CREATE && OwnCommits.isOwn(entry)) {
+        LoggedCollection.active(transaction, entry)
+            .filter(
+                it -> collections.contains(it) && transaction.commits().tip(it, docId).isPresent())
+            .filter(it -> !account.isShown(Reason.DELETED_ID, it.name(), docId))
+            .ifPresent(it -> created.computeIfAbsent(it, any -> new ArrayList<>()).add(docId));
+      }
+    }
+    return batch;
+  }
+
+  /** Fetches the missing commits of any number of documents. */
+  private CompletionStage<Void> fetchEach(
+      PeerId peer, CollectionVersion collection, List<DocId> docIds) {
+    if (docIds.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    int end = Math.min(WrittenDocuments.DOCUMENTS_MAX, docIds.size());
+    return missing(peer, collection, docIds.subList(0, end))
+        .thenComposeAsync(commits -> commitReturn.fetch(peer, commits), workers)
+        .thenComposeAsync(
+            hasAll -> fetchEach(peer, collection, docIds.subList(end, docIds.size())), workers);
   }
 
   /** Returns whether no later attempt is needed. */
@@ -153,10 +267,9 @@ public final class TruncatedHistories {
     if (page.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    return missing(peer, collection, page.subList(0, Math.min(max, page.size())))
-        .thenComposeAsync(commits -> commitReturn.fetch(peer, commits), workers)
+    return fetchEach(peer, collection, page.subList(0, Math.min(max, page.size())))
         .thenComposeAsync(
-            hasAll ->
+            done ->
                 page.size() > max
                     ? fetchFrom(page.get(max), peer, collection, skipped)
                     : CompletableFuture.<Void>completedFuture(null),
