@@ -7,6 +7,7 @@ import io.defradb.replication.Warning;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a member's report that says what has not arrived. All text comes from the member and
@@ -24,6 +25,7 @@ import java.util.Set;
  * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
  * @param pending its backlog by collection, as far as it was examined and has fitted into the
  *     report
+ * @param mark {@code null} unless a device has sent the report, and has undelivered writes
  */
 public record MemberAccount(
     List<AccountEntry> entries,
@@ -34,7 +36,8 @@ public record MemberAccount(
     String source,
     List<String> hubsBehind,
     long acknowledgedWithheld,
-    List<PendingDocuments> pending) {
+    List<PendingDocuments> pending,
+    @Nullable ReportMark mark) {
   /** A change that has waited for longer is overdue. */
   public static final Duration OVERDUE = Duration.ofMinutes(1);
 
@@ -81,6 +84,22 @@ public record MemberAccount(
         source,
         hubsBehind,
         acknowledgedWithheld,
-        pending);
+        pending,
+        mark);
+  }
+
+  /** Returns the account with another mark. */
+  public MemberAccount with(ReportMark other) {
+    return new MemberAccount(
+        entries,
+        warnings,
+        omittedEntries,
+        omittedWarnings,
+        behind,
+        source,
+        hubsBehind,
+        acknowledgedWithheld,
+        pending,
+        other);
   }
 }

@@ -1,10 +1,14 @@
 package io.defradb.fleet.hub;
 
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.NewestCommit;
 import io.defradb.db.account.PendingDocuments;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberAccount;
+import io.defradb.fleet.ReportMark;
 import io.defradb.fleet.signed.Fields;
+import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.Warning;
 import java.time.Duration;
 import java.util.Comparator;
@@ -16,6 +20,7 @@ final class AccountCodec {
   private static final int ENTRIES_MAX = 32;
   private static final int WARNINGS_MAX = 8;
   private static final int PENDING_MAX = 8;
+  private static final int COMMITS_MAX = ENTRIES_MAX + PENDING_MAX;
   private static final int HUBS_MAX = 64;
   private static final int LABEL_LENGTH_MAX = 64;
   private static final int NAME_LENGTH_MAX = 256;
@@ -33,6 +38,7 @@ final class AccountCodec {
             .sorted(Comparator.comparing(AccountEntry::state).reversed())
             .toList();
     List<Warning> warnings = account.warnings();
+    ReportMark mark = account.mark();
     return new Fields()
         .put(
             "e",
@@ -51,7 +57,22 @@ final class AccountCodec {
         .put(
             "p",
             unlessEmpty(
-                account.pending().stream().limit(PENDING_MAX).map(AccountCodec::encode).toList()));
+                account.pending().stream().limit(PENDING_MAX).map(AccountCodec::encode).toList()))
+        .put("m", mark == null ? null : mark.number())
+        .put(
+            "N",
+            mark == null
+                ? null
+                : unlessEmpty(
+                    mark.commits().stream().limit(COMMITS_MAX).map(AccountCodec::encode).toList()));
+  }
+
+  private static Fields encode(NewestCommit commit) {
+    return new Fields()
+        .put("r", commit.reason())
+        .put("c", commit.collection())
+        .put("d", commit.docId().text())
+        .put("i", Bytes.wrap(commit.cid().toBytes()));
   }
 
   private static Fields encode(PendingDocuments pending) {
@@ -96,7 +117,23 @@ final class AccountCodec {
         fields.list("p", Fields.class).stream()
             .limit(PENDING_MAX)
             .map(AccountCodec::decodePending)
-            .toList());
+            .toList(),
+        fields.has("m")
+            ? new ReportMark(
+                count(fields, "m"),
+                fields.list("N", Fields.class).stream()
+                    .limit(COMMITS_MAX)
+                    .map(AccountCodec::decodeCommit)
+                    .toList())
+            : null);
+  }
+
+  private static NewestCommit decodeCommit(Fields fields) {
+    return new NewestCommit(
+        printable(fields.text("r"), LABEL_LENGTH_MAX),
+        printable(fields.text("c"), NAME_LENGTH_MAX),
+        new DocId(printable(fields.text("d"), LABEL_LENGTH_MAX)),
+        Cid.fromBytes(fields.bytes("i").unsafeArray()));
   }
 
   private static PendingDocuments decodePending(Fields fields) {

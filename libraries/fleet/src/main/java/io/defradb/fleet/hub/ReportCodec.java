@@ -50,12 +50,13 @@ public final class ReportCodec {
    * Encodes the account as a byte string. Hubs pass reports on inside other records, and a nested
    * map would exceed the depth that they decode.
    */
-  private static Bytes encode(MemberAccount account) {
+  public static Bytes encode(MemberAccount account) {
     Fields fields = AccountCodec.encode(account);
     return fields.keys().isEmpty() ? Bytes.EMPTY : fields.encode();
   }
 
-  private static MemberAccount decode(Bytes account) {
+  /** Decodes an account. */
+  public static MemberAccount decode(Bytes account) {
     return AccountCodec.decode(account.isEmpty() ? new Fields() : Fields.decode(account));
   }
 

@@ -1,8 +1,13 @@
 package io.defradb.fleet.peer;
 
 import io.defradb.error.DefraException;
+import io.defradb.fleet.MemberAccount;
+import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.ReportMark;
 import io.defradb.fleet.hub.Enrolment;
 import io.defradb.fleet.hub.JoinRequest;
+import io.defradb.fleet.hub.RegisteredDevice;
+import io.defradb.fleet.hub.ReportCodec;
 import io.defradb.fleet.signed.Certificate;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.signed.JoinToken;
@@ -13,6 +18,7 @@ import io.defradb.fleet.state.RecordBatch;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.reader.ContributedCommits;
 import io.defradb.text.ControlCharacters;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +27,12 @@ import org.jspecify.annotations.Nullable;
  * dialer sends its hello, and the listener responds with its own hello or with a rejection. The
  * methods block, and throw {@code FORBIDDEN} to reject the peer.
  */
-record Handshake(Membership membership, Enrolment enrolment, long instance) {
+record Handshake(
+    Membership membership,
+    Enrolment enrolment,
+    ReportMarks restored,
+    ContributedCommits contributed,
+    long instance) {
   private static final int REASON_LENGTH_MAX = 300;
 
   /** Returns a hello. A revoked member adds its revocation, which a restored hub may have lost. */
@@ -33,6 +44,7 @@ record Handshake(Membership membership, Enrolment enrolment, long instance) {
         .put("instance", instance)
         .put("charter", state.signedCharter().record().toFields())
         .put("certificate", certificate == null ? null : certificate.record().toFields())
+        .put("mark", restored.number() == 0 ? null : restored.number())
         .put("revocation", revocation(state, state.self()));
   }
 
@@ -71,7 +83,31 @@ record Handshake(Membership membership, Enrolment enrolment, long instance) {
     }
     FleetState state = membership.records().require();
     SignedRecord renewed = membership.renew(open(connection, hello, Inventory.of(state)));
-    return hello(state).put("yourCertificate", renewed == null ? null : renewed.toFields());
+    return hello(state)
+        .put("yourCertificate", renewed == null ? null : renewed.toFields())
+        .put("yourAccount", lastAccount(peer, hello.has("mark") ? hello.number("mark") : 0));
+  }
+
+  /**
+   * On a hub, returns the account of a device's last report if its number is above {@code known}.
+   * It omits the acknowledged entries, and the commits that have arrived since.
+   */
+  private @Nullable Bytes lastAccount(PeerId device, long known) {
+    MemberAccount account =
+        membership
+            .registry()
+            .find(device)
+            .map(RegisteredDevice::contact)
+            .map(RegisteredDevice.Contact::report)
+            .map(MemberReport::account)
+            .orElse(null);
+    ReportMark mark = account == null ? null : account.mark();
+    return account == null || mark == null || mark.number() <= known
+        ? null
+        : ReportCodec.encode(
+            account
+                .without(membership.acknowledged(device))
+                .with(new ReportMark(mark.number(), contributed.absent(device, mark.commits()))));
   }
 
   /** Returns the response to a rejected hello. A revoked hub gets the charter, and steps down. */
@@ -102,6 +138,10 @@ record Handshake(Membership membership, Enrolment enrolment, long instance) {
           reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)));
     }
     membership.records().merge(fleetId, RecordBatch.of(response));
+    if (response.has("yourAccount")
+        && membership.records().require().isHub(connection.remotePeer())) {
+      restored.recordLosses(ReportCodec.decode(response.bytes("yourAccount")));
+    }
     open(connection, response, Inventory.read(hello));
   }
 

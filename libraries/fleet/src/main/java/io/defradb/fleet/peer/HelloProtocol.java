@@ -21,6 +21,7 @@ import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.Check;
+import io.defradb.replication.gate.reader.ContributedCommits;
 import io.defradb.replication.protocol.rpc.Protocol;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.rpc.SingleMessages;
@@ -89,9 +90,14 @@ public final class HelloProtocol
       AtomicReference<DefraException> rejection) {}
 
   /** Creates the gate. {@code instance} is a random number that identifies this process. */
-  public HelloProtocol(Membership membership, Enrolment enrolment, long instance) {
+  public HelloProtocol(
+      Membership membership,
+      Enrolment enrolment,
+      ReportMarks restored,
+      ContributedCommits contributed,
+      long instance) {
     this.membership = membership;
-    this.handshake = new Handshake(membership, enrolment, instance);
+    this.handshake = new Handshake(membership, enrolment, restored, contributed, instance);
     this.warnings =
         RateLimiter.ofMinute(1, WARNINGS_PER_MINUTE, membership.host().loop().nanoTime());
   }

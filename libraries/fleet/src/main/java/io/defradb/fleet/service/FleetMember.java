@@ -87,7 +87,14 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
             records, store, membership.registry(), rootKey, links.clock(), links.random());
     flows = new Flows(links, this::queueUpdate);
     follower = new DescriptionFollower(records, store, links, flows, rollout);
-    hello = new HelloProtocol(membership, enrolment, links.random().nextLong());
+    var restored = new RestoredAccount(store, links.accounting());
+    hello =
+        new HelloProtocol(
+            membership,
+            enrolment,
+            restored,
+            links.protocols().contributed(),
+            links.random().nextLong());
     links.accounting().followRevocation(hello::isSelfRevoked);
     exchange = new RecordExchange(membership, links.scheduler());
     displacements = new Displacements(records, store, rollout);
@@ -100,6 +107,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
             flows,
             follower,
             exchange,
+            restored,
             new MembershipNotices(displacements, rejoining, enrolment));
     view = new StatusView(membership, hello, rootKey, reporter, links);
     acknowledgements = new MemberAcknowledgements(membership, exchange, links);

@@ -61,6 +61,7 @@ final class Reporter {
   private final Flows flows;
   private final DescriptionFollower follower;
   private final RecordExchange exchange;
+  private final RestoredAccount restored;
   final MembershipNotices notices;
   final FailedTasks tasks;
   private final AtomicBoolean isRequested = new AtomicBoolean();
@@ -76,6 +77,7 @@ final class Reporter {
       Flows flows,
       DescriptionFollower follower,
       RecordExchange exchange,
+      RestoredAccount restored,
       MembershipNotices notices) {
     this.notices = notices;
     this.membership = membership;
@@ -84,6 +86,7 @@ final class Reporter {
     this.flows = flows;
     this.follower = follower;
     this.exchange = exchange;
+    this.restored = restored;
     tasks = new FailedTasks(links.host().loop()::nanoTime);
     tasks.watch(links.scheduler().failures());
   }
@@ -161,7 +164,8 @@ final class Reporter {
         source(state),
         hubsBehind.stream().map(PeerId::toString).toList(),
         status.account().acknowledgedWithheld(),
-        status.account().pendingByCollection());
+        status.account().pendingByCollection(),
+        null);
   }
 
   private String source(FleetState state) {
@@ -260,6 +264,7 @@ final class Reporter {
         || sent == null
         || !receivers.containsAll(hubs)
         || isDue(sent, report, Duration.ofNanos(now - sentNanos))) {
+      MemberReport marked = state.isHub() ? report : restored.mark(report);
       sent = report;
       sentNanos = now;
       heartbeat = links.scheduler().vary(HEARTBEAT);
@@ -267,7 +272,7 @@ final class Reporter {
       hubs.stream()
           .map(Connection::remotePeer)
           .distinct()
-          .forEach(hub -> exchange.report(hub, report));
+          .forEach(hub -> exchange.report(hub, marked));
     }
   }
 

@@ -29,6 +29,7 @@ public record FleetStore(Database database) {
     HISTORY('h'),
     DEPARTURE('l'),
     EXAMINED('e'),
+    MARK('n'),
     INVITATION('i');
 
     private final char letter;

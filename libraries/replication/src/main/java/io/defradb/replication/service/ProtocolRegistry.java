@@ -13,6 +13,7 @@ import io.defradb.libp2p.protocol.bitswap.BlockSource;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.Check;
 import io.defradb.replication.gate.Gate;
+import io.defradb.replication.gate.reader.ContributedCommits;
 import io.defradb.replication.protocol.rpc.Protocol;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.rpc.RpcServer;
@@ -55,6 +56,11 @@ public final class ProtocolRegistry {
     this.host = host;
     this.gate = gate;
     this.topics = topics;
+  }
+
+  /** Returns a reader for a server whose caller has no access of its own yet, as in a hello. */
+  public ContributedCommits contributed() {
+    return new ContributedCommits(gate);
   }
 
   /** Returns the descriptors of the protocols that are served. */

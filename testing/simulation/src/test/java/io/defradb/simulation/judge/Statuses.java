@@ -7,8 +7,10 @@ import io.defradb.document.DocId;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.simulation.world.Member;
+import io.defradb.simulation.world.TakenByRestores;
 import io.defradb.simulation.world.Type;
 import io.defradb.simulation.world.World;
+import io.defradb.simulation.world.Write;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -121,7 +123,11 @@ public record Statuses(World world) {
         verdict.fail("a write stays pending", "%s", describe(member));
       }
       for (AccountEntry entry : account.entries()) {
-        if (!verdict.isAlarmAllowed(member, entry) && !isGivenUp(entry)) {
+        boolean isAllowed =
+            entry.reason().equals(Reason.RESTORED_BACKLOG.label())
+                ? isTakenByRestore(member, entry)
+                : verdict.isAlarmAllowed(member, entry) || isGivenUp(entry);
+        if (!isAllowed) {
           verdict.fail("an alarm is false", "%s has %s", member, entry);
         }
       }
@@ -148,6 +154,37 @@ public record Statuses(World world) {
     } else if (!isOk(row) && account(member).isEmpty() && !verdict.isOutdated(member)) {
       verdict.fail("a member is not ok although its account is empty", "%s", shown);
     }
+  }
+
+  /**
+   * Returns whether restores have taken an own commit of each named document, and a hub has lacked
+   * one of these commits. Each restore can count a whole backlog, which may have partly arrived.
+   */
+  private boolean isTakenByRestore(Member device, AccountEntry entry) {
+    long stored =
+        world.ledger.writes().stream()
+            .filter(it -> it.type().name.equals(entry.collection()))
+            .map(Write::docId)
+            .filter(device::hasEverStored)
+            .distinct()
+            .count();
+    return !device.isHub
+        && entry.count() <= stored * device.taken.countRestores()
+        && entry.samples().stream().allMatch(it -> device.taken.commits(it).findAny().isPresent())
+        && entry.samples().stream().flatMap(device.taken::commits).anyMatch(this::wasLacking);
+  }
+
+  /** Returns whether a hub has been without a commit at some time since the restore. */
+  private boolean wasLacking(TakenByRestores.Commit commit) {
+    return world.ledger.wasErased(commit.docId())
+        || world
+            .members()
+            .filter(it -> it.isHub)
+            .anyMatch(
+                hub ->
+                    hub.wasRestoredSince(commit.time())
+                        || !hub.journal().has(commit.cid())
+                        || hub.journal().arrival(commit.cid()).compareTo(commit.time()) >= 0);
   }
 
   /** A hub cannot know whether a revoked member's last reported backlog has arrived after all. */

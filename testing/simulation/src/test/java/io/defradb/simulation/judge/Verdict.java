@@ -49,7 +49,12 @@ public final class Verdict {
           .filter(it -> it.author() == member && it.type().name.equals(entry.collection()))
           .forEach(it -> docIds.add(it.docId().text()));
     }
-    return entry.count() <= docIds.size() && docIds.containsAll(entry.samples());
+    // A restored device keeps its reported losses, also if the backup has brought the writes back.
+    List<AccountEntry> earlier = member.taken.entriesLike(entry).toList();
+    earlier.forEach(it -> docIds.addAll(it.samples()));
+    long unnamed =
+        earlier.stream().mapToLong(it -> it.count() - it.samples().size()).max().orElse(0);
+    return entry.count() <= docIds.size() + unnamed && docIds.containsAll(entry.samples());
   }
 
   boolean isAlarmAllowed(String collection, String docId) {

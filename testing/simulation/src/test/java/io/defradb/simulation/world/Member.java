@@ -38,6 +38,8 @@ public final class Member {
   /** All values that its label {@code site} has had. The last is the current value. */
   public final List<String> sites = new ArrayList<>();
 
+  public final TakenByRestores taken = new TakenByRestores();
+
   private final World world;
   private final Set<Cid> everApplied = new HashSet<>();
   private final Set<DocId> everStored = new HashSet<>();
@@ -145,6 +147,9 @@ public final class Member {
   public void kill() {
     if (isRunning()) {
       follow();
+      if (world.setup.isFleet && !isHub) {
+        taken.noteStop(node.replication().account().entries());
+      }
       node.kill();
     }
   }
@@ -167,6 +172,7 @@ public final class Member {
     node.disk().restore(backup.disk);
     lastRestore = world.now();
     restored.add(backup);
+    taken.noteRestore(journal, backup.journal, world.now());
     aloneSince = backup.aloneSince;
     rollBack(backup.journal.upTo(Long.MAX_VALUE), backup.time);
   }
@@ -244,6 +250,9 @@ public final class Member {
         world.ledger.addCommit(entry.docId(), entry.cid(), entry.heads(), world.now());
         addCommits(entry.cid(), entry.seq());
         everStored.add(entry.docId());
+        if (!(entry.origin() instanceof Origin.Remote)) {
+          taken.noteOwn(entry.cid(), entry.docId());
+        }
         if (entry.signer() == null && entry.origin() instanceof Origin.Remote remote) {
           unsignedSenders.putIfAbsent(entry.cid(), remote.peerId());
         }

@@ -1,5 +1,6 @@
 package io.defradb.replication.job.account;
 
+import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.DeliveryProgress;
@@ -10,6 +11,7 @@ import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.DeliveryMarks;
 import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.account.NewestCommit;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
@@ -31,10 +33,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -107,6 +111,45 @@ public final class Accounting implements DeliveryProgress {
               entries(transaction, derived),
               countAcknowledged(transaction, derived));
         });
+  }
+
+  /** Returns the newest own commit of each withheld entry, and of each collection's backlog. */
+  public synchronized List<NewestCommit> newestUndelivered() {
+    List<NewestCommit> found = new ArrayList<>();
+    try (Transaction transaction = database.begin(true)) {
+      Outbound outbound = outbound(transaction);
+      for (DerivedEntry entry : derive(outbound, outbound, true)) {
+        if (entry.reason() != Reason.RECEIVED_NOT_APPLIED) {
+          newestCommit(transaction, entry).ifPresent(found::add);
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Falls back on the heads of the named documents if the last change is not an own commit. */
+  private static Optional<NewestCommit> newestCommit(Transaction transaction, DerivedEntry entry) {
+    CommitReader commits = transaction.commits();
+    String reason =
+        entry.reason() == Reason.REVOKED ? NewestCommit.PENDING : entry.reason().label();
+    return transaction
+        .log()
+        .entry(entry.lastSeq())
+        .filter(OwnCommits::isOwn)
+        .or(
+            () ->
+                entry.docIds().stream()
+                    .flatMap(docId -> commits.compositeHeads(docId).orElse(List.of()).stream())
+                    .flatMap(head -> commits.entry(head).stream())
+                    .filter(OwnCommits::isOwn)
+                    .max(Comparator.comparingLong(LogEntry::seq)))
+        .map(
+            it ->
+                new NewestCommit(
+                    reason,
+                    entry.collection(),
+                    Objects.requireNonNull(it.docId()),
+                    Objects.requireNonNull(it.cid())));
   }
 
   /** Returns the part of the account that concerns each replicator, by the ID of its peer. */

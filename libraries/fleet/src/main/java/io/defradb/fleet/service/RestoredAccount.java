@@ -1,0 +1,157 @@
+package io.defradb.fleet.service;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Transaction;
+import io.defradb.db.account.Account;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NewestCommit;
+import io.defradb.db.account.PendingDocuments;
+import io.defradb.db.account.Reason;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.MemberAccount;
+import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.ReportMark;
+import io.defradb.fleet.peer.ReportMarks;
+import io.defradb.fleet.signed.Fields;
+import io.defradb.fleet.state.FleetStore;
+import io.defradb.multiformats.Bytes;
+import io.defradb.replication.job.account.Accounting;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the undelivered writes of a device's last report in its account when the device is restored
+ * from an older copy. The device marks such reports with a number, and says its last number in each
+ * hello. A hub that has a higher number returns the report, and the device records what it no
+ * longer has as lost. Thread-safe; its methods use the store.
+ */
+final class RestoredAccount implements ReportMarks {
+  private final FleetStore store;
+  private final Accounting accounting;
+  private volatile long number;
+
+  /** Loads the number of the last marked report. */
+  RestoredAccount(FleetStore store, Accounting accounting) {
+    this.store = store;
+    this.accounting = accounting;
+    number = store.list(FleetStore.Table.MARK).stream().mapToLong(it -> it.number("n")).sum();
+  }
+
+  @Override
+  public long number() {
+    return number;
+  }
+
+  /** Returns a report as it is to be sent. */
+  synchronized MemberReport mark(MemberReport report) {
+    MemberAccount account = Objects.requireNonNull(report.account());
+    if (!account.hasUndelivered() && account.pending().isEmpty()) {
+      return report;
+    }
+    List<NewestCommit> commits = accounting.newestUndelivered();
+    try {
+      advance(number + 1); // this also syncs the commits, so a power cut cannot take them
+    } catch (DefraException failure) {
+      if (failure.code() != ErrorCode.STORAGE_FULL) { // the hub must learn of a full disk
+        throw failure;
+      }
+    }
+    return report.with(
+        report.problems(), report.notes(), account.with(new ReportMark(number, commits)));
+  }
+
+  private void advance(long next) {
+    store.write(
+        List.of(
+            new FleetStore.Change(
+                FleetStore.Table.MARK, Bytes.EMPTY, new Fields().put("n", next))));
+    number = next;
+  }
+
+  @Override
+  public synchronized void recordLosses(MemberAccount last) {
+    ReportMark mark = last.mark();
+    if (mark == null || mark.number() <= number) { // another hub has returned it, too
+      return;
+    }
+    Account now = accounting.read();
+    List<NewestCommit> lost = absent(mark);
+    ConflictRetry.OWN.commit(
+        store.database(),
+        transaction -> {
+          last.entries().stream()
+              .filter(entry -> entry.state() == AccountEntry.State.LOST)
+              .forEach(entry -> keep(entry, now, new AccountStore(transaction)));
+          lost.forEach(commit -> recordLoss(commit, last, now, transaction));
+        });
+    advance(mark.number());
+  }
+
+  /** Adds the documents of a lost entry that the restored entry lacks. */
+  private static void keep(AccountEntry entry, Account now, AccountStore account) {
+    Reason reason = Reason.ofLabel(entry.reason()).orElse(Reason.RESTORED_BACKLOG);
+    List<DocId> named = account.named(reason, entry.collection());
+    List<DocId> docIds =
+        entry.samples().stream().map(DocId::new).filter(it -> !named.contains(it)).toList();
+    long kept = count(now.entries(), now.pendingByCollection(), entry.reason(), entry.collection());
+    account.add(reason, entry.collection(), Math.max(entry.count() - kept, docIds.size()), docIds);
+  }
+
+  /** Records the writes up to a lost commit, without as many documents as are still undelivered. */
+  private static void recordLoss(
+      NewestCommit commit, MemberAccount last, Account now, Transaction transaction) {
+    String collection = commit.collection();
+    long reported = count(last.entries(), last.pending(), commit.reason(), collection);
+    if (reported == 0) { // the entry is acknowledged
+      return;
+    }
+    Stream<DocId> gone =
+        matching(last.entries(), commit.reason(), collection)
+            .flatMap(entry -> entry.samples().stream())
+            .map(DocId::new)
+            .filter(
+                docId -> transaction.commits().compositeHeads(docId).orElse(List.of()).isEmpty());
+    List<DocId> docIds = Stream.concat(Stream.of(commit.docId()), gone).distinct().toList();
+    long kept = count(now.entries(), now.pendingByCollection(), commit.reason(), collection);
+    new AccountStore(transaction)
+        .add(Reason.RESTORED_BACKLOG, collection, Math.max(reported - kept, docIds.size()), docIds);
+  }
+
+  private static long count(
+      List<AccountEntry> entries,
+      List<PendingDocuments> pending,
+      String reason,
+      String collection) {
+    return reason.equals(NewestCommit.PENDING)
+        ? pending.stream()
+            .filter(part -> part.collection().equals(collection))
+            .mapToLong(PendingDocuments::count)
+            .sum()
+        : matching(entries, reason, collection).mapToLong(AccountEntry::count).sum();
+  }
+
+  private static Stream<AccountEntry> matching(
+      List<AccountEntry> entries, String reason, String collection) {
+    return entries.stream()
+        .filter(entry -> entry.reason().equals(reason) && entry.collection().equals(collection));
+  }
+
+  /** Returns the commits that this node has never applied, as far as its markers show. */
+  private List<NewestCommit> absent(ReportMark mark) {
+    try (Transaction transaction = store.database().begin(true)) {
+      return mark.commits().stream().filter(commit -> !isApplied(commit, transaction)).toList();
+    }
+  }
+
+  private static boolean isApplied(NewestCommit commit, Transaction transaction) {
+    transaction
+        .catalog()
+        .activeByName(commit.collection())
+        .ifPresent(it -> transaction.merger().select(it.collectionId(), commit.docId()));
+    return transaction.merger().isApplied(commit.cid());
+  }
+}
