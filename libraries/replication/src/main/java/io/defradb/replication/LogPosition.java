@@ -7,6 +7,9 @@ import java.time.Instant;
 
 /** Converts between sequence numbers of this node's log and the positions that peers store. */
 public final class LogPosition {
+  /** The length of a position that is not empty. */
+  public static final int BYTES = 2 * Long.BYTES;
+
   private LogPosition() {}
 
   /** Returns the position after an entry: its number, and its time to recognize another log. */
@@ -15,7 +18,7 @@ public final class LogPosition {
       return Bytes.EMPTY;
     }
     long millis = log.entry(seq).map(entry -> entry.time().toEpochMilli()).orElse(0L);
-    return Bytes.wrap(ByteBuffer.allocate(2 * Long.BYTES).putLong(seq).putLong(millis).array());
+    return Bytes.wrap(ByteBuffer.allocate(BYTES).putLong(seq).putLong(millis).array());
   }
 
   /** Returns the number of a position's entry; 0 if this node was restored to before it. */
@@ -36,7 +39,7 @@ public final class LogPosition {
   /** Returns the time of a position's entry by the clock of its node; the epoch if it has none. */
   public static Instant time(Bytes position) {
     return Instant.ofEpochMilli(
-        position.length() < 2 * Long.BYTES
+        position.length() < BYTES
             ? 0
             : ByteBuffer.wrap(position.unsafeArray()).getLong(Long.BYTES));
   }

@@ -40,6 +40,8 @@ public final class RetentionRecords {
     UNMARKED_UNTIL('U'),
     /** The time of the last truncation, in epoch seconds. */
     TRUNCATED_AT('T'),
+    /** The number of transactions of all truncations. Each voids this node's confirmations. */
+    TRUNCATION_STEPS('S'),
     /** The number of markers whose documents no keeper had at the last audit. */
     MISSING_DOCUMENTS('L'),
     /** The time, in epoch seconds, at which the keepers began to show this node other documents. */

@@ -73,6 +73,9 @@ public interface RetentionPeers {
   /** Deletes what replication has stored about documents that are removed. */
   default void forget(Transaction transaction, CollectionVersion collection, List<DocId> docIds) {}
 
+  /** Tells the connected peers that this node has removed confirmed documents. Does not block. */
+  default void announceRemoval() {}
+
   /** Requests the {@link EvictionAudit}s that are due. Does not block. */
   default void audit() {}
 

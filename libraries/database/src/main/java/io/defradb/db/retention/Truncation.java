@@ -42,15 +42,19 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
       check(transaction, principal, isForced);
     }
     long removed = 0;
-    for (DocId from = FIRST; from != null; ) {
-      context.check().run();
-      DocId start = from;
-      Page page = context.database().remove(removal -> removePage(removal, start, lastSeq));
-      removed += page.removed;
-      from = page.next;
+    try {
+      for (DocId from = FIRST; from != null; ) {
+        context.check().run();
+        DocId start = from;
+        Page page = context.database().remove(removal -> removePage(removal, start, lastSeq));
+        removed += page.removed;
+        from = page.next;
+      }
+      new MarkerExpiry(context, collection)
+          .delete(shortId, marker -> marker.state() != Eviction.State.CLEARING, 0);
+    } finally {
+      context.peers().announceRemoval();
     }
-    new MarkerExpiry(context, collection)
-        .delete(shortId, marker -> marker.state() != Eviction.State.CLEARING, 0);
     context.orders().noteRemoved(shortId, removed);
     return removed;
   }
@@ -125,8 +129,9 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
     new AccountStore(transaction)
         .add(Reason.DROPPED_UNCONFIRMED, current.name(), transaction.undelivered(current, removed));
     context.peers().forget(transaction, current, removed);
-    new RetentionRecords(transaction, current)
-        .set(RetentionRecords.Figure.TRUNCATED_AT, context.clock().instant().getEpochSecond());
+    var records = new RetentionRecords(transaction, current);
+    records.set(RetentionRecords.Figure.TRUNCATED_AT, context.clock().instant().getEpochSecond());
+    records.add(RetentionRecords.Figure.TRUNCATION_STEPS, 1);
     return new Page(removed.size(), listed.peek());
   }
 

@@ -197,12 +197,16 @@ public final class LinkServices {
     pushing.changes.sharingChanged();
   }
 
-  /** Removes dropped collections from replicators, subscriptions and digests. Writes the store. */
+  /**
+   * Removes dropped collections from replicators, subscriptions and digests, and tells the peers
+   * that may rely on this node as their keeper. Writes the store.
+   */
   public void forget(Set<String> droppedCollectionIds) {
     if (!droppedCollectionIds.isEmpty()) {
       pushing.replicators.forget(droppedCollectionIds);
       receiving.subscriptions.forget(droppedCollectionIds);
       receiving.reports.forget(droppedCollectionIds);
+      pushing.audit.announceRemoval();
     }
   }
 

@@ -150,7 +150,9 @@ final class PushingServices implements AutoCloseable {
     erasure.start();
     var keeper =
         new KeeperServer(
-            new KeeperReader(retention.keeper(), context.clock()), receiving.returns.fetcher());
+            new KeeperReader(retention.keeper(), context.clock()),
+            receiving.returns.fetcher(),
+            audit::requestProbe);
     List.of(clones, new PullServer(changes), keeper, erasure.server())
         .forEach(transport.protocols::serve);
   }

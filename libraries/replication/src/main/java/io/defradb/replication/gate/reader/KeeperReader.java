@@ -1,5 +1,6 @@
 package io.defradb.replication.gate.reader;
 
+import io.defradb.db.Catalog;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.Transaction;
 import io.defradb.db.keeper.Ancestry;
@@ -8,6 +9,7 @@ import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.keeper.Confirmation.Verdict;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.keeper.Keeper;
+import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -27,9 +29,12 @@ import io.defradb.replication.gate.Inheritance;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.schema.CollectionVersion;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -48,8 +53,9 @@ public final class KeeperReader {
   /**
    * The response to a request for a confirmation.
    *
-   * @param isRestored whether this node's log lacks the position of the last confirmation
-   * @param position an end of the log that is on the disk; empty if nothing was confirmed
+   * @param isRestored whether a restore, a truncation or a drop has voided the last confirmation
+   * @param position an end of the log that is on the disk, and the collection's removals; empty if
+   *     nothing was confirmed
    * @param received the collection if the peer's commits of it are applied, otherwise {@code null}
    */
   public record Confirmed(
@@ -70,24 +76,91 @@ public final class KeeperReader {
         .read(
             view -> view.collection(request.collectionId()).map(it -> admitted(view, it, request)))
         .thenCompose(
-            admitted -> caller.readAs(null, view -> confirm(view, admitted.orElse(null), last)));
+            admitted ->
+                caller.readAs(
+                    null,
+                    view ->
+                        admitted
+                            .map(it -> confirm(view, it, last))
+                            .orElseGet(() -> refuse(view, request, last))));
   }
 
-  private Confirmed confirm(PeerView view, @Nullable ConfirmationRequest request, Bytes last) {
+  private Confirmed confirm(PeerView view, ConfirmationRequest request, Bytes last) {
     LogReader log = view.transaction().log();
-    boolean isRestored = !last.isEmpty() && LogPosition.seq(last, log) == 0;
-    if (request == null) {
-      String reason = "it lacks the collection, or does not exchange it with this node";
-      return new Confirmed(Confirmation.refusal(reason), isRestored, Bytes.EMPTY, null);
-    }
+    // The view is older than the verdicts, so a removal between them voids the new position.
+    byte[] removals = removals(view.transaction(), request.collectionId());
+    byte[] lastRemovals =
+        Arrays.copyOfRange(
+            last.unsafeArray(), Math.min(last.length(), LogPosition.BYTES), last.length());
+    boolean isRestored =
+        isOfOtherLog(last, log) || (!last.isEmpty() && !Arrays.equals(removals, lastRemovals));
     Confirmation confirmation = keeper.confirm(request);
     boolean isSynced =
         !request.isPreview() && !confirmation.verdicts().stream().allMatch(Verdict.MISSING::equals);
     return new Confirmed(
         confirmation,
         isRestored,
-        isSynced ? LogPosition.after(log.newestSeq(), log) : Bytes.EMPTY,
+        isSynced ? position(log, removals) : Bytes.EMPTY,
         view.collection(request.collectionId()).filter(view::receives).orElse(null));
+  }
+
+  /** The documents of a dropped collection are missing, while other causes may be temporary. */
+  private static Confirmed refuse(PeerView view, ConfirmationRequest request, Bytes last) {
+    String reason = "it lacks the collection, or does not exchange it with this node";
+    if (isDropped(view.transaction().catalog(), request.collectionId())) {
+      var verdicts = Collections.nCopies(request.claims().size(), Verdict.MISSING);
+      return new Confirmed(
+          new Confirmation(reason, false, verdicts), !last.isEmpty(), Bytes.EMPTY, null);
+    }
+    return new Confirmed(
+        Confirmation.refusal(reason),
+        isOfOtherLog(last, view.transaction().log()),
+        Bytes.EMPTY,
+        null);
+  }
+
+  /** A collection is not dropped if another one has taken its name, and perhaps its documents. */
+  private static boolean isDropped(Catalog catalog, String collectionId) {
+    return catalog.isRemoved(collectionId)
+        && catalog.removedUpTo().containsKey(collectionId)
+        && catalog.all().stream()
+            .filter(version -> version.collectionId().equals(collectionId))
+            .noneMatch(version -> catalog.activeByName(version.name()).isPresent());
+  }
+
+  /** Returns bytes that change with each truncation and drop; none if there has been neither. */
+  private static byte[] removals(Transaction transaction, String collectionId) {
+    Catalog catalog = transaction.catalog();
+    long dropped = catalog.removedUpTo().getOrDefault(collectionId, 0L);
+    long steps =
+        catalog
+            .activeById(collectionId)
+            .map(
+                it ->
+                    new RetentionRecords(transaction, it)
+                        .get(RetentionRecords.Figure.TRUNCATION_STEPS))
+            .orElse(0L);
+    return dropped == 0 && steps == 0
+        ? new byte[0]
+        : new ByteSink().varint(dropped).varint(steps).toBytes();
+  }
+
+  private static Bytes position(LogReader log, byte[] removals) {
+    Bytes end = LogPosition.after(log.newestSeq(), log);
+    return end.isEmpty()
+        ? end
+        : Bytes.wrap(
+            ByteBuffer.allocate(end.length() + removals.length)
+                .put(end.unsafeArray())
+                .put(removals)
+                .array());
+  }
+
+  private static boolean isOfOtherLog(Bytes position, LogReader log) {
+    return !position.isEmpty()
+        && LogPosition.seq(
+                Bytes.wrap(Arrays.copyOf(position.unsafeArray(), LogPosition.BYTES)), log)
+            == 0;
   }
 
   private static ConfirmationRequest admitted(

@@ -34,9 +34,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 
 /**
- * Asks each keeper that connects whether it was restored, and runs the {@link EvictionAudit}s that
- * are due. It repeats them while documents are missing, because another node may bring these back
- * to a keeper. Thread-safe.
+ * Asks each keeper that connects or announces a removal whether its confirmations hold, and runs
+ * the {@link EvictionAudit}s that are due. It repeats them while documents are missing, because
+ * another node may bring these back to a keeper. Thread-safe.
  */
 public final class KeeperAudit implements ConnectionListener {
   private static final Backoff BACKOFF =
@@ -94,7 +94,8 @@ public final class KeeperAudit implements ConnectionListener {
 
   /**
    * Brings the {@link EvictionAudit#losses} of a collection up to date. It asks the connected
-   * keepers whether they were restored, and waits for an audit if one is due. Writes the store.
+   * keepers whether their confirmations hold, and waits for an audit if one is due. Writes the
+   * store.
    *
    * @param areOthersNeeded whether the other keepers may be the only ones with some documents. The
    *     connected keepers then confirm all documents, once during each absence
@@ -135,9 +136,29 @@ public final class KeeperAudit implements ConnectionListener {
   @Override
   public void identified(Connection connection, Set<String> protocols) {
     coveredAbsences.remove(connection.remotePeer());
-    if (!isIdle && protocols.contains(KeeperRequest.PROTOCOL)) {
-      arrived.add(connection.remotePeer());
+    if (protocols.contains(KeeperRequest.PROTOCOL)) {
+      requestProbe(connection.remotePeer());
+    }
+  }
+
+  /** Asks a peer whether its confirmations hold, if it is a keeper. Does not block. */
+  public void requestProbe(PeerId peer) {
+    if (!isIdle) {
+      arrived.add(peer);
       task.requestUrgently(Duration.ZERO);
+    }
+  }
+
+  /**
+   * Has the connected peers probe this node. A peer that misses the notice finds the loss at its
+   * next connection, confirmation or check. Does not block.
+   */
+  public void announceRemoval() {
+    var client = new KeeperClient(host);
+    for (PeerId peer : host.connectedPeers()) {
+      if (host.peers().protocols(peer).contains(KeeperRequest.PROTOCOL)) {
+        var unused = client.send(new PeerAddresses(peer, List.of()), new KeeperRequest.Notice());
+      }
     }
   }
 

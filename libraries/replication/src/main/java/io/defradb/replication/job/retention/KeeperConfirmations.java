@@ -85,14 +85,14 @@ record KeeperConfirmations(Host host, Database database, Executor workers, Runna
       CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
       if (response.isRestored() && collection != null) {
         new RetentionRecords(transaction, collection)
-            .voidConfirmations("the keeper " + keeper + " was restored from an older copy");
+            .voidConfirmations("the keeper " + keeper + " has lost what it had confirmed");
         transaction.afterCommit(
             () -> {
               LOG.atWarn()
                   .addKeyValue("Peer", keeper)
                   .addKeyValue("Collection", collection.name())
                   .log(
-                      "A keeper was restored from an older copy, so the evicted documents are confirmed again");
+                      "A keeper was restored from an older copy or has removed the collection's documents, so the evicted documents are confirmed again");
               onVoid.run();
             });
       }

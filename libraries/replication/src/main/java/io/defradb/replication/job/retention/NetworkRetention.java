@@ -78,6 +78,11 @@ public record NetworkRetention(
   }
 
   @Override
+  public void announceRemoval() {
+    keeperAudit.announceRemoval();
+  }
+
+  @Override
   public void audit() {
     keeperAudit.request();
   }

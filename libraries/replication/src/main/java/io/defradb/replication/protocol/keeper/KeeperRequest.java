@@ -22,8 +22,6 @@ public sealed interface KeeperRequest {
   /** The greatest number of blocks in a request. */
   int BLOCKS_MAX = 16_384;
 
-  String collectionId();
-
   ByteSink encode();
 
   /**
@@ -38,16 +36,11 @@ public sealed interface KeeperRequest {
     private static final int KIND = 1;
 
     @Override
-    public String collectionId() {
-      return request.collectionId();
-    }
-
-    @Override
     public ByteSink encode() {
       var out =
           new ByteSink()
               .octet(KIND)
-              .text(collectionId())
+              .text(request.collectionId())
               .text(request.connector())
               .bool(request.isPreview())
               .varint(request.claims().size());
@@ -75,7 +68,7 @@ public sealed interface KeeperRequest {
   /**
    * The response to a {@link Confirm}.
    *
-   * @param isRestored whether the keeper's log lacks the requested position
+   * @param isRestored whether a restore, a truncation or a drop has voided the requested position
    * @param position an end of the keeper's log that is on its disk; empty if it has confirmed
    *     nothing
    */
@@ -163,6 +156,16 @@ public sealed interface KeeperRequest {
     }
   }
 
+  /** Tells a peer that the caller has truncated or dropped a collection, which it does not name. */
+  record Notice() implements KeeperRequest {
+    private static final int KIND = 6;
+
+    @Override
+    public ByteSink encode() {
+      return new ByteSink().octet(KIND);
+    }
+  }
+
   /** Decodes a request. Throws a {@code DefraException} if it is malformed. */
   static KeeperRequest decode(Bytes message) {
     var in = new ByteSource(message.unsafeArray());
@@ -176,6 +179,7 @@ public sealed interface KeeperRequest {
               new SummaryRequest(ChainCodec.docId(in), in.bool(), in.varint(), in.cids()));
       case Listing.KIND ->
           new Listing(in.text(), in.text(), ChainCodec.docId(in), in.list(ChainCodec::docId));
+      case Notice.KIND -> new Notice();
       default -> throw ChainCodec.fault();
     };
   }

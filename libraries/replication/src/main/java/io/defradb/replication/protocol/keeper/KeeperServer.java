@@ -18,13 +18,15 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * Serves the keeper protocol. Thread-safe and non-blocking.
  *
  * @param fetcher fetches documents whatever their age
+ * @param onNotice receives each peer that announces a removal
  */
-public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher)
+public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher, Consumer<PeerId> onNotice)
     implements ProtocolServer.OfRequests<PeerAccess, KeeperRequest> {
   @Override
   public Protocol<PeerAccess, KeeperRequest> protocol() {
@@ -49,6 +51,10 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher)
           .confirm(caller, confirm.request(), confirm.position())
           .thenCompose(result -> fetchLost(caller.peer(), confirm, result));
     }
+    if (request instanceof KeeperRequest.Notice) {
+      onNotice.accept(caller.peer());
+      return CompletableFuture.completedFuture(new ByteSink().text(""));
+    }
     if (request instanceof KeeperRequest.Listing listing) {
       return caller
           .read(
@@ -69,13 +75,17 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher)
     return (request instanceof KeeperRequest.Below below
             ? reader.heights(
                 caller, below.collectionId(), below.docId(), below.heads(), below.blocks())
-            : reader.ages(caller, request.collectionId(), ((KeeperRequest.Ages) request).commits()))
+            : ages(caller, (KeeperRequest.Ages) request))
         .thenApply(
             numbers -> {
               var out = new ByteSink().text("").varint(numbers.size());
               numbers.forEach(out::varint);
               return out;
             });
+  }
+
+  private CompletionStage<List<Long>> ages(PeerAccess caller, KeeperRequest.Ages request) {
+    return reader.ages(caller, request.collectionId(), request.commits());
   }
 
   /** Fetches the missing documents that the peer offers, and then returns the response. */
