@@ -354,9 +354,16 @@ class FleetCheckTest {
     write(north, "north", 3);
     settle();
 
-    lose(hub);
     north.kill();
+    lose(hub);
+    ConflictRetry.OWN.commit( // a damaged store leaves no such sign of the loss
+        hub.replica().database(),
+        it ->
+            new RetentionRecords(it, it.catalog().activeByName(NOTE).orElseThrow())
+                .set(RetentionRecords.Figure.TRUNCATION_STEPS, 0));
     north.start();
+    fleet.run(Duration.ofSeconds(3));
+    assertThat(north.replication().account().count(AccountEntry.State.LOST)).isZero();
     settle();
     assertThat(north.replication().account().count(AccountEntry.State.LOST)).isEqualTo(3);
 
