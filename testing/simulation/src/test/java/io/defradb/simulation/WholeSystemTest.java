@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * Runs the {@link Simulation}. The trace of each failed run is written to {@code target/traces}.
@@ -39,6 +41,7 @@ class WholeSystemTest {
 
   @Test
   @Tag("seeded")
+  @Timeout(value = 2, unit = TimeUnit.HOURS) // a search of an hour takes longer than the default
   void givenAnyFeaturesAndFaults_whenAllIsQuiet_thenTheDataConvergeAndTheStatusNeverLied()
       throws IOException {
     var meetings = new Meetings();
