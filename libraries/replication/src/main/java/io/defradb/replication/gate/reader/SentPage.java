@@ -1,6 +1,5 @@
 package io.defradb.replication.gate.reader;
 
-import io.defradb.db.Catalog;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -121,18 +120,16 @@ public record SentPage(
    * Returns an entry's collection if the entry is listed. A protected one's own commits never are.
    */
   private static Optional<CollectionVersion> named(PeerView view, LogEntry entry) {
-    Catalog catalog = view.transaction().catalog();
     DocId docId = entry.docId();
     if (docId == null) {
-      return catalog
-          .activeById(LoggedCollection.id(view.transaction(), entry))
+      return LoggedCollection.active(view.transaction(), entry)
           .filter(active -> active.policy() == null);
     }
     return view.transaction()
         .commits()
         .heads(docId)
         .filter(heads -> !heads.composite().isEmpty() && view.mayName(heads.collectionId(), docId))
-        .flatMap(heads -> catalog.activeById(heads.collectionId()));
+        .flatMap(heads -> view.transaction().catalog().activeById(heads.collectionId()));
   }
 
   public Bytes encode() {
