@@ -8,7 +8,7 @@ import java.time.Instant;
 /** Converts between sequence numbers of this node's log and the positions that peers store. */
 public final class LogPosition {
   /** The length of a position that is not empty. */
-  public static final int BYTES = 2 * Long.BYTES;
+  static final int BYTES = 2 * Long.BYTES;
 
   private LogPosition() {}
 

@@ -9,9 +9,7 @@ import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.keeper.Confirmation.Verdict;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.keeper.Keeper;
-import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
@@ -24,16 +22,14 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.LogPosition;
+import io.defradb.replication.KeeperPosition;
 import io.defradb.replication.gate.Inheritance;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.schema.CollectionVersion;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +50,8 @@ public final class KeeperReader {
    * The response to a request for a confirmation.
    *
    * @param isRestored whether a restore, a truncation or a drop has voided the last confirmation
-   * @param position an end of the log that is on the disk, and the collection's removals; empty if
-   *     nothing was confirmed
+   * @param position an encoded {@link KeeperPosition} that is on the disk; empty if nothing was
+   *     confirmed
    * @param received the collection if the peer's commits of it are applied, otherwise {@code null}
    */
   public record Confirmed(
@@ -86,21 +82,18 @@ public final class KeeperReader {
   }
 
   private Confirmed confirm(PeerView view, ConfirmationRequest request, Bytes last) {
-    LogReader log = view.transaction().log();
     // The view is older than the verdicts, so a removal between them voids the new position.
-    byte[] removals = removals(view.transaction(), request.collectionId());
-    byte[] lastRemovals =
-        Arrays.copyOfRange(
-            last.unsafeArray(), Math.min(last.length(), LogPosition.BYTES), last.length());
+    KeeperPosition current = KeeperPosition.current(view.transaction(), request.collectionId());
+    KeeperPosition previous = KeeperPosition.decode(last);
     boolean isRestored =
-        isOfOtherLog(last, log) || (!last.isEmpty() && !Arrays.equals(removals, lastRemovals));
+        previous.isOfOtherLog(view.transaction().log()) || previous.hasOtherRemovals(current);
     Confirmation confirmation = keeper.confirm(request);
     boolean isSynced =
         !request.isPreview() && !confirmation.verdicts().stream().allMatch(Verdict.MISSING::equals);
     return new Confirmed(
         confirmation,
         isRestored,
-        isSynced ? position(log, removals) : Bytes.EMPTY,
+        isSynced ? current.encode() : Bytes.EMPTY,
         view.collection(request.collectionId()).filter(view::receives).orElse(null));
   }
 
@@ -114,7 +107,7 @@ public final class KeeperReader {
     }
     return new Confirmed(
         Confirmation.refusal(reason),
-        isOfOtherLog(last, view.transaction().log()),
+        KeeperPosition.decode(last).isOfOtherLog(view.transaction().log()),
         Bytes.EMPTY,
         null);
   }
@@ -126,41 +119,6 @@ public final class KeeperReader {
         && catalog.all().stream()
             .filter(version -> version.collectionId().equals(collectionId))
             .noneMatch(version -> catalog.activeByName(version.name()).isPresent());
-  }
-
-  /** Returns bytes that change with each truncation and drop; none if there has been neither. */
-  private static byte[] removals(Transaction transaction, String collectionId) {
-    Catalog catalog = transaction.catalog();
-    long dropped = catalog.removedUpTo().getOrDefault(collectionId, 0L);
-    long steps =
-        catalog
-            .activeById(collectionId)
-            .map(
-                it ->
-                    new RetentionRecords(transaction, it)
-                        .get(RetentionRecords.Figure.TRUNCATION_STEPS))
-            .orElse(0L);
-    return dropped == 0 && steps == 0
-        ? new byte[0]
-        : new ByteSink().varint(dropped).varint(steps).toBytes();
-  }
-
-  private static Bytes position(LogReader log, byte[] removals) {
-    Bytes end = LogPosition.after(log.newestSeq(), log);
-    return end.isEmpty()
-        ? end
-        : Bytes.wrap(
-            ByteBuffer.allocate(end.length() + removals.length)
-                .put(end.unsafeArray())
-                .put(removals)
-                .array());
-  }
-
-  private static boolean isOfOtherLog(Bytes position, LogReader log) {
-    return !position.isEmpty()
-        && LogPosition.seq(
-                Bytes.wrap(Arrays.copyOf(position.unsafeArray(), LogPosition.BYTES)), log)
-            == 0;
   }
 
   private static ConfirmationRequest admitted(
