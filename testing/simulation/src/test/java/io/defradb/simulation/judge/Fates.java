@@ -28,7 +28,7 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
         checkUndelivered(write);
       } else if (meetsDelete(write) || mayLookLost(write)) {
         verdict.allowAlarm(write.type(), write.docId());
-      } else if (mayLookRepeated(write) || mayLookEqual(write)) {
+      } else if (wasDeleted(write.docId()) && (mayLookRepeated(write) || mayLookEqual(write))) {
         verdict.allowDeletionAlarm(write);
       }
     }
@@ -172,9 +172,7 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
    * hides.
    */
   private boolean mayLookEqual(Write write) {
-    return world.ledger.writes(write.docId()).stream()
-            .anyMatch(it -> it.kind() == Write.Kind.DELETE)
-        && world
+    return world
             .members()
             .anyMatch(it -> it.hasUnsignedFromRelay(write) && pushesTo(write.author(), it));
   }
@@ -186,17 +184,22 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
   }
 
   /**
-   * Returns whether a restore has taken a deletion from the author of a write, and the write
-   * repeats an earlier one. A write looks like that, too, if the restored copy has it from the time
-   * between a start and the first contact.
+   * Returns whether a write repeats one that its author's disk has lost, so that a deletion of the
+   * original hides it. A write between a start and the first contact looks like that, too, if the
+   * disk has lost only that contact.
    */
   private boolean mayLookRepeated(Write write) {
-    Member author = write.author();
-    return world.ledger.writes(write.docId()).stream()
-        .filter(it -> it.kind() == Write.Kind.DELETE)
-        .filter(it -> author.wasRestoredSince(it.time()) && author.hasLost(it.time()))
-        .anyMatch(
-            it -> it.number() < write.number() || author.wasCopiedBeforeContact(write.time()));
+    return write.author().hasForgottenSending(write)
+        || world.ledger.writes(write.docId()).stream()
+            .filter(it -> it.number() < write.number())
+            .anyMatch(
+                it ->
+                    it.kind() == Write.Kind.DELETE
+                        || (it.author() == write.author() && it.cid().equals(write.cid())));
+  }
+
+  private boolean wasDeleted(DocId docId) {
+    return world.ledger.writes(docId).stream().anyMatch(it -> it.kind() == Write.Kind.DELETE);
   }
 
   /** Returns whether a node has deleted the document without knowing of the write. */

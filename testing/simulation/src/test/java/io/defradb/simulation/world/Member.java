@@ -49,7 +49,7 @@ public final class Member {
   private @Nullable Duration aloneSince;
 
   private @Nullable Duration connectedSince;
-  private final List<Backup> restored = new ArrayList<>();
+  private final Set<Cid> sentBeforeContact = new HashSet<>();
   private final Map<Cid, String> unsignedSenders = new HashMap<>();
   private Journal journal = new Journal();
   private @Nullable Map<DocId, Copy> copies;
@@ -132,8 +132,10 @@ public final class Member {
     node.disk().setFull(false);
     node.start();
     connectedSince = null;
-    if (aloneSince == null && journal.position() > 0) {
+    if (aloneSince == null) {
       aloneSince = world.now();
+    } else {
+      noteSentSince(aloneSince);
     }
     if (isJournalAhead) {
       journal = journal.upTo(node.feed().info().newestSeq());
@@ -171,7 +173,6 @@ public final class Member {
     kill();
     node.disk().restore(backup.disk);
     lastRestore = world.now();
-    restored.add(backup);
     taken.noteRestore(journal, backup.journal, world.now());
     aloneSince = backup.aloneSince;
     rollBack(backup.journal.upTo(Long.MAX_VALUE), backup.time);
@@ -207,11 +208,20 @@ public final class Member {
     }
   }
 
-  /** Returns whether a restored copy was made after a time, and both precede a first contact. */
-  public boolean wasCopiedBeforeContact(Duration time) {
-    return restored.stream()
-        .filter(it -> it.time.compareTo(time) >= 0)
-        .anyMatch(it -> it.aloneSince != null && it.aloneSince.compareTo(time) <= 0);
+  private void noteSentSince(Duration start) {
+    world.ledger.writes().stream()
+        .filter(it -> it.author() == this && it.time().compareTo(start) >= 0)
+        .map(Write::cid)
+        .filter(cid -> world.members().anyMatch(it -> it != this && it.hasEverApplied(cid)))
+        .forEach(sentBeforeContact::add);
+  }
+
+  /**
+   * Returns whether it has started from a disk that shows no contact since a write, although
+   * another member had the write already.
+   */
+  public boolean hasForgottenSending(Write write) {
+    return sentBeforeContact.contains(write.cid());
   }
 
   /** Returns whether it has given up the marker of a lost document, and applied an older state. */
