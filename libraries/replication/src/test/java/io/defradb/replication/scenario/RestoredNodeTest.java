@@ -206,6 +206,30 @@ class RestoredNodeTest {
   }
 
   @Test
+  void givenAFullDiskAtTheFirstContact_whenALaterCopyIsRestored_thenItsDocumentsAreNotLost() {
+    begin(Proof.SIGNED, false);
+    run(15 * 60);
+    hub.kill();
+    edge.kill();
+    edge.start();
+    run(5);
+    edge.disk().setFull(true);
+    hub.start();
+    run(90);
+    edge.disk().setFull(false);
+    run(90);
+    DocId docId = create(edge, "Turbine", "{\"serial\":\"t-8\"}");
+    run(5);
+    copy = edge.disk().copy();
+    edge.replica().delete("Turbine", docId);
+    restore();
+    run(60);
+
+    assertThat(edge.replica().state()).isEqualTo(hub.replica().state());
+    assertThat(edge.replication().account().entries()).isEmpty();
+  }
+
+  @Test
   void givenALostDeletion_whenAnEqualDocumentIsCreatedSince_thenTheAccountHasIt() {
     begin(Proof.SIGNED, false);
     DocId docId = create(edge, "Turbine", "{\"serial\":\"t-8\"}");

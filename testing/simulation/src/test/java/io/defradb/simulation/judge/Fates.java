@@ -173,8 +173,8 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
    */
   private boolean mayLookEqual(Write write) {
     return world
-            .members()
-            .anyMatch(it -> it.hasUnsignedFromRelay(write) && pushesTo(write.author(), it));
+        .members()
+        .anyMatch(it -> it.hasUnsignedFromRelay(write) && pushesTo(write.author(), it));
   }
 
   static boolean pushesTo(Member sender, Member target) {

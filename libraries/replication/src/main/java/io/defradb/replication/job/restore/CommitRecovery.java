@@ -250,6 +250,9 @@ public final class CommitRecovery implements ConnectionListener {
     }
 
     private CompletionStage<Outcome> run() {
+      if (isRecovered) {
+        deletions.end(); // the disk may have been full at the end of the recovery
+      }
       if (!replicators.peers().contains(peer)
           || ((isRecovered || isSearched) && !host.isConnected(peer))) {
         return Outcome.Step.WAIT.now();
