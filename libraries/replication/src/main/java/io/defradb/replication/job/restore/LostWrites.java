@@ -8,7 +8,6 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
-import io.defradb.db.feed.FeedOrigins;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
@@ -41,7 +40,7 @@ import java.util.stream.Stream;
  *
  * @param self this node's DID
  * @param signers the DIDs of this node, and of the devices that it replaces
- * @param restoredSeq the end of the log at the earliest start that may have followed a restore
+ * @param restoredSeq the log position of the {@link RestorePoint}
  * @param startSeq the end of the log when the node started
  */
 public record LostWrites(
@@ -59,9 +58,7 @@ public record LostWrites(
   public static LostWrites atStart(Database database, Warnings warnings, String self) {
     try (Transaction transaction = database.begin(true)) {
       long startSeq = transaction.log().newestSeq();
-      long renewedSeq =
-          FeedOrigins.read(transaction.local()).values().stream().findFirst().orElse(startSeq);
-      long restoredSeq = Math.min(renewedSeq, ReturnedDeletions.copySeq(transaction, startSeq));
+      long restoredSeq = RestorePoint.seqOfReplicator(transaction, startSeq);
       return new LostWrites(database, warnings, self, Set.of(self), restoredSeq, startSeq);
     }
   }
@@ -72,7 +69,7 @@ public record LostWrites(
     return new LostWrites(database, warnings, self, all, restoredSeq, startSeq);
   }
 
-  /** Returns the same service for a hub, which has its own {@link RestorePoint}. */
+  /** Returns the same service for a hub, which stores its {@link RestorePoint}. */
   LostWrites since(RestorePoint restore) {
     return new LostWrites(database, warnings, self, signers, restore.seq(), startSeq);
   }

@@ -1,14 +1,17 @@
 package io.defradb.replication.job.restore;
 
+import io.defradb.db.Transaction;
+import io.defradb.db.feed.FeedOrigins;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.replication.gate.Members;
 import java.time.Instant;
 
 /**
- * The earliest start of a hub that may have followed a restore whose lost commits can still return.
- * A new feed proves a restore. Copied files leave no sign, so each start may follow one, until all
- * members have reported in one run and have thus had the chance to return what was lost.
+ * The earliest start of a node that may have followed a restore whose lost commits can still
+ * return. A new feed proves a restore. Copied files leave no sign, so each start may follow one,
+ * until the peers have had the chance to return what was lost. A hub stores its point, and waits
+ * until all members have reported in one run. Other nodes use {@link #seqOfReplicator}.
  *
  * @param seq the end of the log at that start. Later commits may have been made without knowledge
  *     of lost commits
@@ -16,6 +19,18 @@ import java.time.Instant;
  * @param lastStart when the hub was last started
  */
 record RestorePoint(String feedId, long seq, boolean isRenewed, Instant lastStart) {
+  /**
+   * Returns the log position of the point for a node that asks the targets of its replicators for
+   * lost commits. Its starts count until a target has returned them all.
+   *
+   * @param startSeq the end of the log when the node started
+   */
+  static long seqOfReplicator(Transaction transaction, long startSeq) {
+    long renewedSeq =
+        FeedOrigins.read(transaction.local()).values().stream().findFirst().orElse(startSeq);
+    return Math.min(renewedSeq, ReturnedDeletions.copySeq(transaction, startSeq));
+  }
+
   /** Returns the point of the current start, given the stored point of the previous run. */
   RestorePoint after(ByteSource stored, Members members) {
     if (stored.isAtEnd() || !stored.text().equals(feedId)) {
