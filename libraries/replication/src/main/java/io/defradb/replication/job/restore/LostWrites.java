@@ -36,7 +36,8 @@ import java.util.stream.Stream;
 /**
  * Repeats the writes that a restored node or a replacing device has made before the earlier commits
  * arrived, and that have lost against them. Such a write is the later one, although its commit is
- * lower. A write that {@link EqualWrites} finds gets a warning instead if it may be the older one.
+ * lower. {@link DisplacedWrites} finds these writes. One that was replaced without a conflict gets
+ * a warning instead if it may be the older one.
  *
  * @param self this node's DID
  * @param signers the DIDs of this node, and of the devices that it replaces
@@ -111,8 +112,10 @@ public record LostWrites(
       if (tip == null || heads == null || document == null) {
         return;
       }
+      var displaced = new DisplacedWrites(commits, tip, self, signers);
       if (document.isDeleted()) {
-        if (localHead(heads.composite(), tip, commits)
+        if (displaced
+            .localHead(heads.composite())
             .flatMap(commits::entry)
             .filter(entry -> entry.op() != LogEntry.Op.DELETE)
             .isPresent()) {
@@ -125,7 +128,6 @@ public record LostWrites(
           TruncatedHistories.mayBeRecreated(transaction, collection, heads.composite())
               ? 0
               : restoredSeq;
-      var equal = new EqualWrites(commits, tip, self, signers);
       for (CommitReader.FieldHeads field : heads.fields()) {
         String name = field.fieldName();
         int place = collection.indexOf(name);
@@ -136,10 +138,10 @@ public record LostWrites(
             block ->
                 Optional.of(value(transaction, collection, place, block))
                     .filter(value -> !value.equals(document.value(place)));
-        Optional<Cid> written = localHead(field.heads(), tip, commits);
-        EqualWrites.Written replaced = equal.replaced(field.heads(), afterSeq).orElse(null);
+        Optional<Cid> written = displaced.localHead(field.heads());
+        DisplacedWrites.Written replaced = displaced.replaced(field.heads(), afterSeq).orElse(null);
         if (written.isEmpty() && replaced != null) {
-          if (equal.isLatest(replaced.entry(), field.heads(), startSeq)) {
+          if (displaced.isLatest(replaced.entry(), field.heads(), startSeq)) {
             written = Optional.of(replaced.block());
           } else if (collection.isSecret(name) || unlessShown.apply(replaced.block()).isPresent()) {
             warn(collection.name(), docId.text(), REPLACED, Cure.NONE);
@@ -168,42 +170,5 @@ public record LostWrites(
   void warn(String collection, String docId, String detail, Cure cure) {
     warnings.add(
         Cause.LOST_WRITE.label(), collection, docId, detail, Warnings.Lifetime.PASSING, cure);
-  }
-
-  /**
-   * Returns the head that this node has written, if all others are its own returned commits. A
-   * write that has lost against another node's stays lost.
-   */
-  private Optional<Cid> localHead(List<Cid> heads, LogEntry returned, CommitReader commits) {
-    List<Cid> others =
-        heads.stream()
-            .filter(
-                head -> commits.entry(head).filter(entry -> hasReturned(entry, returned)).isEmpty())
-            .toList();
-    return heads.size() > 1 && others.size() == 1
-        ? Optional.of(others.get(0))
-            .filter(head -> commits.entry(head).filter(this::isLocal).isPresent())
-        : Optional.empty();
-  }
-
-  /**
-   * Returns whether this node has made a commit and never lost it. If it has evicted the document
-   * before the lost commits arrived, the commit has come back from a keeper with them.
-   */
-  private boolean isLocal(LogEntry entry) {
-    return !(entry.origin() instanceof Origin.Remote)
-        || (entry.kind() == LogEntry.Kind.RETURN && self.equals(entry.signer()));
-  }
-
-  /**
-   * Returns whether a commit is this node's own. One that is unsigned, or signed by the same user
-   * as {@code tip}, must have come with it.
-   */
-  private boolean hasReturned(LogEntry entry, LogEntry tip) {
-    return !isLocal(entry)
-        && ((entry.signer() != null && signers.contains(entry.signer()))
-            || ((entry.signer() == null || entry.signer().equals(tip.signer()))
-                && entry.origin().equals(tip.origin())
-                && entry.seq() <= tip.seq()));
   }
 }

@@ -4,6 +4,7 @@ import io.defradb.dag.Block;
 import io.defradb.db.CommitReader;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,19 +15,57 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Finds the writes that returned commits have replaced without a conflict. A value that is written
- * on the same parents as a lost one has the same block, so the later lost blocks follow it.
+ * Finds the writes of this node that returned commits have displaced. Such a write is usually a
+ * concurrent head, which {@link #localHead} finds. But a value that is written on the same parents
+ * as a lost one has the same block, so the later lost blocks follow it without a conflict. {@link
+ * #replaced} finds that write.
  *
  * @param tip the entry of a commit that this node had lost, or that a predecessor has made
  * @param self this node's DID
  * @param signers the DIDs of this node, and of the devices that it replaces
  */
-record EqualWrites(CommitReader commits, LogEntry tip, String self, Set<String> signers) {
+record DisplacedWrites(CommitReader commits, LogEntry tip, String self, Set<String> signers) {
   /** A search of a field's history ends after this many blocks. */
   private static final int SEARCHED_MAX = 100_000;
 
   /** A block of a field, with the entry of the commit that has stored it. */
   record Written(Cid block, LogEntry entry) {}
+
+  /**
+   * Returns the head that this node has written, if all others are its own returned commits. A
+   * write that has lost against another node's stays lost.
+   */
+  Optional<Cid> localHead(List<Cid> heads) {
+    List<Cid> others =
+        heads.stream()
+            .filter(head -> commits.entry(head).filter(this::hasReturned).isEmpty())
+            .toList();
+    return heads.size() > 1 && others.size() == 1
+        ? Optional.of(others.get(0))
+            .filter(head -> commits.entry(head).filter(this::isLocal).isPresent())
+        : Optional.empty();
+  }
+
+  /**
+   * Returns whether this node has made a commit and never lost it. If it has evicted the document
+   * before the lost commits arrived, the commit has come back from a keeper with them.
+   */
+  private boolean isLocal(LogEntry entry) {
+    return !(entry.origin() instanceof Origin.Remote)
+        || (entry.kind() == LogEntry.Kind.RETURN && self.equals(entry.signer()));
+  }
+
+  /**
+   * Returns whether a commit is this node's own. One that is unsigned, or signed by the same user
+   * as {@code tip}, must have come with it.
+   */
+  private boolean hasReturned(LogEntry entry) {
+    return !isLocal(entry)
+        && (hasOwnSigner(entry)
+            || ((entry.signer() == null || entry.signer().equals(tip.signer()))
+                && entry.origin().equals(tip.origin())
+                && entry.seq() <= tip.seq()));
+  }
 
   /**
    * Returns this node's last write of a field, if a lost commit follows it.
@@ -90,12 +129,17 @@ record EqualWrites(CommitReader commits, LogEntry tip, String self, Set<String> 
   }
 
   private boolean isLost(LogEntry entry) {
-    return self.equals(entry.signer()) || isInherited(entry) || follows(tip, entry);
+    return hasOwnSigner(entry) || follows(tip, entry);
   }
 
   private boolean isInherited(LogEntry entry) {
+    return hasOwnSigner(entry) && !self.equals(entry.signer());
+  }
+
+  /** Returns whether this node, or a device that it replaces, has signed a commit. */
+  private boolean hasOwnSigner(LogEntry entry) {
     String signer = entry.signer();
-    return signer != null && !signer.equals(self) && signers.contains(signer);
+    return signer != null && signers.contains(signer);
   }
 
   private boolean follows(LogEntry later, LogEntry earlier) {
