@@ -29,6 +29,7 @@ public final class Judge {
   public void observe() {
     world.running().forEach(new Values(world)::check);
     world.running().forEach(Member::observeContact);
+    world.running().forEach(Member::observeAccount);
     watch.check();
   }
 

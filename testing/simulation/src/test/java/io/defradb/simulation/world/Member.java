@@ -7,6 +7,7 @@ import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.HistoryCut;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Fleet;
+import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One installation of a hub or device, with what the judge knows about its past. */
@@ -149,10 +151,15 @@ public final class Member {
   public void kill() {
     if (isRunning()) {
       follow();
-      if (world.setup.isFleet && !isHub) {
-        taken.noteStop(node.replication().account().entries());
-      }
+      observeAccount();
       node.kill();
+    }
+  }
+
+  /** Notes a device's losses. A hub may return them after a restore, even if they have ended. */
+  public void observeAccount() {
+    if (world.setup.isFleet && !isHub) {
+      taken.noteAccount(node.replication().account().entries());
     }
   }
 
@@ -173,6 +180,13 @@ public final class Member {
     kill();
     node.disk().restore(backup.disk);
     lastRestore = world.now();
+    if (world.setup.isFleet && !isHub) {
+      world
+          .runningHubs()
+          .flatMap(hub -> world.operator.row(hub, this).map(MemberStatus::report).stream())
+          .flatMap(report -> Stream.ofNullable(report.account()))
+          .forEach(account -> taken.noteAccount(account.entries()));
+    }
     taken.noteRestore(journal, backup.journal, world.now());
     aloneSince = backup.aloneSince;
     rollBack(backup.journal.upTo(Long.MAX_VALUE), backup.time);

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Records the own commits and the lost entries that restores have taken from one member. */
 public final class TakenByRestores {
   private final Map<Cid, DocId> own = new HashMap<>();
-  private final Set<AccountEntry> stoppedWith = new HashSet<>();
+  private final Set<AccountEntry> shown = new HashSet<>();
   private final List<Commit> commits = new ArrayList<>();
   private final Set<AccountEntry> entries = new HashSet<>();
   private int count;
@@ -27,13 +27,13 @@ public final class TakenByRestores {
     own.put(commit, docId);
   }
 
-  void noteStop(List<AccountEntry> account) {
-    account.stream().filter(it -> it.state() == AccountEntry.State.LOST).forEach(stoppedWith::add);
+  void noteAccount(List<AccountEntry> account) {
+    account.stream().filter(it -> it.state() == AccountEntry.State.LOST).forEach(shown::add);
   }
 
   void noteRestore(Journal before, Journal after, Duration time) {
     count++;
-    entries.addAll(stoppedWith);
+    entries.addAll(shown);
     own.forEach(
         (cid, docId) -> {
           if (before.has(cid) && !after.has(cid)) {
