@@ -29,6 +29,8 @@ import java.util.TreeMap;
  * @param sums the encoded {@link io.defradb.db.summary.CounterSum}s by field name. They include all
  *     removed increments
  * @param isSummarized whether a summary has replaced commits, which this node then never had
+ * @param displaced by field name, the last block of this node that a summary has removed from the
+ *     heads. It has lost against the higher heads, unless they follow it in the cut history
  */
 public record HistoryCut(
     long firstSeq,
@@ -38,10 +40,11 @@ public record HistoryCut(
     boolean isDelivered,
     List<Cid> first,
     Map<String, Bytes> sums,
-    boolean isSummarized) {
+    boolean isSummarized,
+    Map<String, Cid> displaced) {
   /** Returns the cut before the first removal. */
   public static HistoryCut beginningAt(long seq) {
-    return new HistoryCut(seq, Map.of(), List.of(), 0, true, List.of(), Map.of(), false);
+    return new HistoryCut(seq, Map.of(), List.of(), 0, true, List.of(), Map.of(), false, Map.of());
   }
 
   /** Returns whether a block with this delta may have been removed without a fingerprint. */
@@ -72,7 +75,9 @@ public record HistoryCut(
     out.varint(firstSeq).cids(frontier).varint(frontierSeq).bool(isDelivered).cids(first);
     out.varint(sums.size());
     new TreeMap<>(sums).forEach((field, sum) -> out.text(field).prefixed(sum));
-    return out.bool(isSummarized).toBytes();
+    out.bool(isSummarized);
+    new TreeMap<>(displaced).forEach((field, block) -> out.text(field).cid(block));
+    return out.toBytes();
   }
 
   static HistoryCut decode(byte[] stored) {
@@ -89,7 +94,16 @@ public record HistoryCut(
         in.bool(),
         in.isAtEnd() ? List.of() : in.cids(),
         readSums(in),
-        !in.isAtEnd() && in.bool());
+        !in.isAtEnd() && in.bool(),
+        readDisplaced(in));
+  }
+
+  private static Map<String, Cid> readDisplaced(ByteSource in) {
+    Map<String, Cid> displaced = new HashMap<>();
+    while (!in.isAtEnd()) {
+      displaced.put(in.text(), in.cid());
+    }
+    return displaced;
   }
 
   private static Map<String, Bytes> readSums(ByteSource in) {

@@ -12,6 +12,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.DeltaCipher;
 import io.defradb.db.apply.HeadSet;
@@ -163,7 +164,7 @@ final class SummaryMerge {
     List<DefraException> violations = new ArrayList<>();
     document.store(violations::add);
     admission.requireApplicable(offered); // a filter tests the result
-    storeCut(cut, theirs, sums, first);
+    storeCut(cut, theirs, sums, first, displaced(cut, own));
     dropPendingBlocks();
     return new MergeOutcome.Applied(commits.size(), List.of(), violations);
   }
@@ -478,12 +479,28 @@ final class SummaryMerge {
     }
   }
 
+  /**
+   * Returns {@link HistoryCut#displaced}, with the heads of this node that the merge has removed.
+   */
+  private Map<String, Cid> displaced(@Nullable HistoryCut before, SummarizedState own) {
+    Map<String, Cid> displaced = new HashMap<>(before == null ? Map.of() : before.displaced());
+    for (Map.Entry<String, List<Head>> field : own.fields().entrySet()) {
+      List<Head> kept = Objects.requireNonNull(record.fields().get(number(field.getKey()))).heads();
+      field.getValue().stream()
+          .filter(head -> !kept.contains(head) && !own.sums().containsKey(field.getKey()))
+          .filter(head -> reader.entry(head.cid()).filter(OwnCommits::isOwn).isPresent())
+          .forEach(head -> displaced.put(field.getKey(), head.cid()));
+    }
+    return displaced;
+  }
+
   /** Extends the cut over the summary, and makes the parents of later commits count as applied. */
   private void storeCut(
       @Nullable HistoryCut before,
       SummarizedState theirs,
       Map<String, CounterSum> sums,
-      List<Cid> first) {
+      List<Cid> first,
+      Map<String, Cid> displaced) {
     Map<String, Long> horizon = new HashMap<>(before == null ? Map.of() : before.horizon());
     Map<Cid, Long> included = new HashMap<>(summary.included());
     horizon.merge("", SummarizedState.height(theirs.heads()), Math::max);
@@ -517,7 +534,8 @@ final class SummaryMerge {
             before == null || before.isDelivered(),
             first,
             CounterSums.encode(sums),
-            true));
+            true,
+            displaced));
   }
 
   /** Deletes the blocks below the summary that earlier attempts have stored. */

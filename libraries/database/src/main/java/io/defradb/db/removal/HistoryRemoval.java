@@ -107,7 +107,8 @@ public final class HistoryRemoval {
               before.isDelivered() && isDelivered,
               log.oldestCommit(below).stream().toList(),
               sums,
-              before.isSummarized()));
+              before.isSummarized(),
+              before.displaced()));
     }
     return kept;
   }

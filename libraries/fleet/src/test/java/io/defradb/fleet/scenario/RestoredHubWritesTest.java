@@ -39,7 +39,12 @@ class RestoredHubWritesTest {
     private final SimulatedDisk.Copy backup;
 
     Plant(String direction, int hubs) {
-      fleet = new SimulatedFleet(1, YAML.formatted(hubs > 1 ? ", {name: hub-b}" : "", direction));
+      this(direction, hubs, "");
+    }
+
+    Plant(String direction, int hubs, String retention) {
+      String yaml = YAML.formatted(hubs > 1 ? ", {name: hub-b}" : "", direction) + retention;
+      fleet = new SimulatedFleet(1, yaml, !retention.isEmpty());
       hub = fleet.hub;
       if (hubs > 1) {
         others.add(fleet.joinHub("hub-b"));
@@ -95,6 +100,22 @@ class RestoredHubWritesTest {
         .filter(task -> !task.get("_deleted").asBoolean())
         .map(task -> task.get("state").asText())
         .toList();
+  }
+
+  @Test
+  void givenANewWrite_whenTheLostCommitsReturnInASummary_thenTheWriteWinsWithoutANote() {
+    var plant =
+        new Plant("both", 1, "retention: [{collection: Task, role: device, keepHistory: 1}]");
+    set(plant.hub, plant.old, "old1", "old2", "old3", "old4", "old5", "old6");
+    plant.restore();
+    set(plant.hub, plant.old, "new");
+
+    plant.startOthers();
+
+    assertThat(plant.hub.replica().database().<Boolean>read(it -> it.commits().isCut(plant.old)))
+        .isTrue();
+    assertThat(states(plant.hub)).containsExactly("new").isEqualTo(states(plant.pump));
+    plant.assertNothingReported(plant.hub);
   }
 
   @ParameterizedTest

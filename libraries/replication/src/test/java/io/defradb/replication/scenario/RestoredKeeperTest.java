@@ -44,6 +44,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -106,6 +107,51 @@ class RestoredKeeperTest extends RetentionNodes {
         .extracting(LogEntry::height)
         .containsAll(LongStream.rangeClosed(48, 68).boxed().toList());
     assertThat(events(hub)).allMatch(entry -> entry.conflicts().isEmpty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false, new", "true, false, new", "false, true, lost 9"})
+  void givenAWriteOfTheRestoredKeeper_whenItsLostWritesReturnInASummary_thenItWinsOrHasANote(
+      boolean isEqual, boolean isRestarted, String shown) {
+    push(hub, edge);
+    SimulatedDisk.Copy copy = backUp();
+    write(hub, isEqual ? "{\"note\":\"new\"}" : "{\"note\":\"lost\"}");
+    for (int i = 0; i < 10; i++) {
+      write(hub, "{\"note\":\"lost %d\"}".formatted(i));
+    }
+    cut(edge);
+    edge.kill();
+    restoreHub(copy);
+    write(hub, "{\"note\":\"new\"}");
+    run(40);
+    if (isRestarted) {
+      hub.stop();
+      hub.start();
+    }
+
+    edge.start();
+
+    assertAgreed(0, hub, edge);
+    assertThat(readings(hub)).extracting(it -> it.get("note").asText()).containsExactly(shown);
+    assertThat(hub.replication().warnings()).hasSize(isRestarted ? 1 : 0);
+  }
+
+  @Test
+  void givenAWriteInTheKeepersBackup_whenLaterOnesReturnInASummary_thenItIsNotRepeated() {
+    push(hub, edge);
+    run(5);
+    write(hub, "{\"note\":\"old\"}");
+    SimulatedDisk.Copy copy = backUp();
+    for (int i = 0; i < 10; i++) {
+      write(hub, "{\"note\":\"lost %d\"}".formatted(i));
+    }
+    cut(edge);
+
+    restoreHub(copy, edge);
+
+    assertAgreed(0, hub, edge);
+    assertThat(readings(hub)).extracting(it -> it.get("note").asText()).containsExactly("lost 9");
+    assertThat(hub.replication().warnings()).isEmpty();
   }
 
   @ParameterizedTest
@@ -492,7 +538,8 @@ class RestoredKeeperTest extends RetentionNodes {
               cut.isDelivered(),
               cut.first(),
               Map.of(),
-              false));
+              false,
+              Map.of()));
       transaction.commit();
     }
     edge.kill();

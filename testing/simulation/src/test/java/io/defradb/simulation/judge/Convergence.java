@@ -1,5 +1,7 @@
 package io.defradb.simulation.judge;
 
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.Problem.Cause;
 import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Type;
@@ -7,6 +9,7 @@ import io.defradb.simulation.world.World;
 import io.defradb.simulation.world.Write;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Checks that the hubs have equal documents, and each device those of its flows down. */
 record Convergence(World world, Verdict verdict) {
@@ -22,7 +25,7 @@ record Convergence(World world, Verdict verdict) {
   /** Checks that the state is a written value that no write has replaced knowingly. */
   private void checkState(Member hub, Copy copy) {
     List<Write> writes =
-        world.ledger.below(copy.docId(), copy.heads()).stream()
+        world.ledger.below(copy.docId(), tips(hub, copy)).stream()
             .filter(write -> write.values().containsKey(Type.STATE))
             .toList();
     Object shown = copy.values().get(Type.STATE);
@@ -41,6 +44,18 @@ record Convergence(World world, Verdict verdict) {
     }
   }
 
+  /** Returns the heads of a copy, and the commits that a summary has removed from the history. */
+  private List<Cid> tips(Member hub, Copy copy) {
+    if (!hub.isSummarized(copy.type(), copy.docId())) {
+      return List.copyOf(copy.heads());
+    }
+    Stream<Cid> removed =
+        world.ledger.writes(copy.docId()).stream()
+            .filter(write -> Fates.hasLostToSummary(world, hub, write))
+            .map(Write::cid);
+    return Stream.concat(copy.heads().stream(), removed).toList();
+  }
+
   /** Returns whether a hub's last write is not shown, although it has met only its own writes. */
   private boolean hasLostToItself(Member hub, List<Write> writes, Write shown) {
     Write last = writes.get(writes.size() - 1);
@@ -49,7 +64,16 @@ record Convergence(World world, Verdict verdict) {
         && !hub.hasLostDataSince(last.time())
         && !mayEvict(hub, last.type())
         && !hasReachedASubscriber(hub, shown)
+        && !hasNoteOfSummary(hub, last)
         && writes.stream().allMatch(it -> it.author() == hub || world.ledger.follows(last, it));
+  }
+
+  /** A hub that was restarted since a write cannot tell whether a summary follows that write. */
+  private static boolean hasNoteOfSummary(Member hub, Write write) {
+    return hub.isSummarized(write.type(), write.docId())
+        && hub.node.replication().warnings().stream()
+            .filter(it -> it.cause().equals(Cause.LOST_WRITE.label()))
+            .anyMatch(it -> it.samples().contains(write.docId().text()));
   }
 
   /**

@@ -37,14 +37,14 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
   private boolean isDelivered(Write write) {
     return world.setup.isEvictedByHubs(write.type())
         ? world.hubs().allMatch(hub -> hub.journal().has(write.cid()))
-        : world.hubs().allMatch(hub -> hub.holds(write) || hasLostToSummary(hub, write));
+        : world.hubs().allMatch(hub -> hub.holds(write) || hasLostToSummary(world, hub, write));
   }
 
   /**
    * Returns whether a hub has applied a write, and then a summary with concurrent writes of all its
    * registers. The hub cannot tell whether the summary includes a commit that changes nothing.
    */
-  private boolean hasLostToSummary(Member hub, Write write) {
+  static boolean hasLostToSummary(World world, Member hub, Write write) {
     return hub.journal().has(write.cid())
         && hub.copy(write.docId()).filter(it -> world.ledger.isOverwritten(write, it)).isPresent()
         && hub.isSummarized(write.type(), write.docId());

@@ -97,7 +97,7 @@ public final class Ledger {
         .filter(other -> !follows(write, other))
         .forEach(other -> overwritten.addAll(other.values().keySet()));
     overwritten.removeAll(List.of(Type.COUNT, Type.LOAD));
-    return write.kind() == Write.Kind.UPDATE && overwritten.containsAll(write.values().keySet());
+    return write.kind() != Write.Kind.DELETE && overwritten.containsAll(write.values().keySet());
   }
 
   /** Returns whether the author of a write has erased the document, or deleted it since. */

@@ -5,6 +5,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,18 +14,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the writes of this node that returned commits have displaced. Such a write is usually a
  * concurrent head, which {@link #localHead} finds. But a value that is written on the same parents
- * as a lost one has the same block, so the later lost blocks follow it without a conflict. {@link
- * #replaced} finds that write.
+ * as a lost one has the same block, so the later lost blocks follow it without a conflict. A
+ * summary removes a lower head, too. {@link #replaced} finds these writes.
  *
+ * @param composite the heads of the document
  * @param tip the entry of a commit that this node had lost, or that a predecessor has made
  * @param self this node's DID
  * @param signers the DIDs of this node, and of the devices that it replaces
  */
-record DisplacedWrites(CommitReader commits, LogEntry tip, String self, Set<String> signers) {
+record DisplacedWrites(
+    CommitReader commits,
+    List<Cid> composite,
+    @Nullable HistoryCut cut,
+    LogEntry tip,
+    String self,
+    Set<String> signers) {
   /** A search of a field's history ends after this many blocks. */
   private static final int SEARCHED_MAX = 100_000;
 
@@ -68,13 +77,38 @@ record DisplacedWrites(CommitReader commits, LogEntry tip, String self, Set<Stri
   }
 
   /**
-   * Returns this node's last write of a field, if a lost commit follows it.
+   * Returns this node's last write of a field, if a lost commit follows it or has displaced it in a
+   * summary.
    *
    * @param restoredSeq the log position up to which all writes are older than this node's own lost
    *     commits
    */
-  Optional<Written> replaced(List<Cid> heads, long restoredSeq) {
+  Optional<Written> replaced(CommitReader.FieldHeads field, long restoredSeq) {
     long afterSeq = signers.size() > 1 && !self.equals(tip.signer()) ? 0 : restoredSeq;
+    return summarized(field)
+        .filter(write -> write.entry.seq() > afterSeq)
+        .or(() -> followed(field.heads(), afterSeq));
+  }
+
+  /** Returns this node's last write of a field, if a summary has left only returned heads. */
+  private Optional<Written> summarized(CommitReader.FieldHeads field) {
+    String name = field.fieldName();
+    Cid block = cut == null ? null : cut.displaced().get(name);
+    LogEntry write = block == null ? null : commits.entry(block).orElse(null);
+    if (block == null || write == null) {
+      return Optional.empty();
+    }
+    boolean isLast =
+        !new OwnCommits(commits).hasAny(composite, write.seq(), it -> it.fields().contains(name));
+    boolean hasLost =
+        field.heads().stream()
+            .map(commits::entry)
+            .allMatch(
+                head -> head.filter(it -> hasReturned(it) && !hasSeen(it, write)).isPresent());
+    return isLast && hasLost ? Optional.of(new Written(block, write)) : Optional.empty();
+  }
+
+  private Optional<Written> followed(List<Cid> heads, long afterSeq) {
     TreeMap<Long, Open> open = new TreeMap<>();
     heads.forEach(head -> add(open, head, List.of()));
     for (int i = 0; i < SEARCHED_MAX && !open.isEmpty() && open.lastKey() > afterSeq; i++) {
@@ -82,7 +116,10 @@ record DisplacedWrites(CommitReader commits, LogEntry tip, String self, Set<Stri
       LogEntry entry = newest.written.entry;
       if (OwnCommits.isOwn(entry)) {
         return Optional.of(newest.written)
-            .filter(it -> newest.children.stream().anyMatch(child -> hides(child, entry)));
+            .filter(
+                it ->
+                    newest.children.stream()
+                        .anyMatch(child -> isLost(child) && !hasSeen(child, entry)));
       }
       for (Cid parent : commits.block(newest.written.block).map(Block::heads).orElse(List.of())) {
         add(open, parent, List.of(entry));
@@ -106,9 +143,8 @@ record DisplacedWrites(CommitReader commits, LogEntry tip, String self, Set<Stri
   }
 
   /** A predecessor whose commit follows this node's signature has really received the write. */
-  private boolean hides(LogEntry child, LogEntry write) {
-    return isLost(child)
-        && !(isInherited(child) && self.equals(write.signer()) && follows(child, write));
+  private boolean hasSeen(LogEntry later, LogEntry write) {
+    return isInherited(later) && self.equals(write.signer()) && follows(later, write);
   }
 
   /**

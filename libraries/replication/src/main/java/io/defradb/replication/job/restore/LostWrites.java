@@ -11,6 +11,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
+import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
@@ -112,7 +113,8 @@ public record LostWrites(
       if (tip == null || heads == null || document == null) {
         return;
       }
-      var displaced = new DisplacedWrites(commits, tip, self, signers);
+      HistoryCut cut = transaction.markers().of(collectionId, docId).cut();
+      var displaced = new DisplacedWrites(commits, heads.composite(), cut, tip, self, signers);
       if (document.isDeleted()) {
         if (displaced
             .localHead(heads.composite())
@@ -139,7 +141,7 @@ public record LostWrites(
                 Optional.of(value(transaction, collection, place, block))
                     .filter(value -> !value.equals(document.value(place)));
         Optional<Cid> written = displaced.localHead(field.heads());
-        DisplacedWrites.Written replaced = displaced.replaced(field.heads(), afterSeq).orElse(null);
+        DisplacedWrites.Written replaced = displaced.replaced(field, afterSeq).orElse(null);
         if (written.isEmpty() && replaced != null) {
           if (displaced.isLatest(replaced.entry(), field.heads(), startSeq)) {
             written = Optional.of(replaced.block());
