@@ -97,8 +97,8 @@ public enum Reason {
   RETURN_REJECTED(
       State.WITHHELD,
       "This device has received changes that its hub lacks, and only a writer can return them,"
-          + " because they are unsigned, cut or protected. Start their author or another hub, let"
-          + " this device's role write the documents, or truncate the collection here."),
+          + " because they are unsigned, cut, protected or outside their author's filter. Start their"
+          + " author or another hub, let this device's role write the documents, or truncate the collection here."),
   REVOKED(
       State.WITHHELD,
       "This member was revoked, so no hub of its fleet accepts its changes. Export the documents"

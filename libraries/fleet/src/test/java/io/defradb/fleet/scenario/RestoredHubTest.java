@@ -184,6 +184,36 @@ class RestoredHubTest {
   }
 
   @Test
+  void givenADeletionThatItsHolderHasNeverPushed_whenTheHubDoesNotTakeItBack_thenItIsWithheld() {
+    String yaml =
+        YAML.substring(0, YAML.indexOf("roles:"))
+            + "flows: [{collection: Reading, direction: both%s}]";
+    var sites = new SimulatedFleet(1, yaml.formatted(""), true);
+    SimulatedMember pump = sites.join("pump", "device", Map.of("site", "north"));
+    SimulatedMember other = sites.join("other", "device", Map.of("site", "south"));
+    SimulatedFleet.apply(sites.hub, yaml.formatted(", filter: 'site = ${label.site}'"));
+    sites.run(Duration.ofSeconds(20)); // the pump's replicator is filtered from now on
+    pump.stop();
+    SimulatedFleet.apply(sites.hub, yaml.formatted(""));
+    DocId docId = create(sites.hub);
+    sites.await("the other device has the document", () -> readings(other).size() == 1);
+    SimulatedDisk.Copy copy = sites.hub.disk().copy();
+    other.replica().delete(READING, docId);
+    sites.run(Duration.ofSeconds(20));
+    other.stop();
+    SimulatedFleet.apply(sites.hub, yaml.formatted(", filter: 'site = ${label.site}'"));
+    pump.start();
+    sites.await("the pump has the deletion", () -> readings(pump).equals(readings(sites.hub)));
+
+    restore(sites.hub, copy);
+    sites.run(Duration.ofMinutes(3));
+
+    assertThat(readings(sites.hub)).isNotEqualTo(readings(pump));
+    assertThat(pump.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.RETURN_REJECTED, READING, 1, List.of(docId)));
+  }
+
+  @Test
   void givenAPanelThatHasCutTheLostWrites_thenItReturnsRegistersButSetsNoCounter() {
     SimulatedMember panel = fleet.join("panel", "panel", Map.of("disk", "small"));
     DocId manual = hub.replica().create(READING, "{\"name\":\"manual\"}", EncryptionChoice.NONE);

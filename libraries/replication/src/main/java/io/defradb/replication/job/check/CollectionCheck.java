@@ -327,7 +327,7 @@ final class CollectionCheck {
     Verdict.Lack lack = Objects.requireNonNull(verdict.gravest());
     Finding finding = verdict.describe(lack);
     hasNewLoss |= verdict.isLostThere() && !verdict.own().isKnownLost();
-    if (verdict.own().duty() == OwnDocuments.Duty.UNSENT
+    if (verdict.isUnsent()
         && verdict.there() != null
         && verdict.there().kind().isDifference()
         && ++unreturnedCount <= AccountStore.NAMED_MAX) {

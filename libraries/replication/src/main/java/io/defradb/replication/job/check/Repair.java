@@ -53,10 +53,6 @@ final class Repair {
     return verdict.own().stage() == Transit.Stage.STUCK;
   }
 
-  private static boolean isUnsent(Verdict verdict) {
-    return verdict.own().duty() == OwnDocuments.Duty.UNSENT;
-  }
-
   boolean isEmpty() {
     return sent.isEmpty() && fetched.isEmpty();
   }
@@ -128,7 +124,7 @@ final class Repair {
 
   /** Returns the verdicts whose documents {@link #finish} hands to the replicator. */
   static List<Verdict> handedOver(List<Verdict> left) {
-    return left.stream().filter(it -> it.canSend() && !isStuck(it) && !isUnsent(it)).toList();
+    return left.stream().filter(it -> it.canSend() && !isStuck(it) && !it.isUnsent()).toList();
   }
 
   /** Adds the reason why a document was not repaired to its verdict. */
@@ -140,7 +136,7 @@ final class Repair {
           new Verdict.Lack(
               here.kind(), "the repair has failed: " + errors.getOrDefault(verdict.docId(), ""));
     }
-    if (there != null && there.kind().isDifference() && verdict.canSend() && !isUnsent(verdict)) {
+    if (there != null && there.kind().isDifference() && verdict.canSend() && !verdict.isUnsent()) {
       there = new Verdict.Lack(there.kind(), "the repair has failed; the status has the cause");
     }
     return new Verdict(verdict.own(), verdict.theirs(), there, here);

@@ -163,6 +163,12 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
     return isRepairable(there, theirs.presence()) && own.presence() == Presence.STORED;
   }
 
+  /** Returns whether this node stores the document, and its replicator would not push it. */
+  boolean isUnsent() {
+    return own.duty() == Duty.UNSENT
+        || (own.duty() == Duty.IF_STORED && own.presence() == Presence.STORED);
+  }
+
   /** Returns whether this node lacks commits that the peer can send. */
   boolean canFetch() {
     return isRepairable(here, own.presence()) && theirs.presence() == Presence.STORED;
