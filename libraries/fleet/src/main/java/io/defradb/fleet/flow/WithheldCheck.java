@@ -3,6 +3,7 @@ package io.defradb.fleet.flow;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.gate.changes.CheckResult;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.job.account.Accounting;
 import io.defradb.replication.protocol.pull.PullClient;
@@ -11,7 +12,9 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schedule.TaskScope;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,8 +22,8 @@ import java.util.Set;
 /**
  * Asks a hub for the commits that count as withheld since a flow has changed. The hub has such a
  * commit if its acknowledgement was lost, or came after the change. It also asks for the commits of
- * cut documents, whose history may no longer show that they were within the flow. Used in its scope
- * only.
+ * cut documents, whose history may no longer show that they were within the flow. A deleted document
+ * is no longer withheld if the hub lacks its creation. Used in its scope only.
  */
 final class WithheldCheck {
   /** The last pushes of the previous flows end within this time. */
@@ -67,19 +70,27 @@ final class WithheldCheck {
     if (!commits.isEmpty()) {
       scope.after(
           client.check(new PullRequest.Check(Bytes.EMPTY, commits)),
-          result -> {
-            List<Cid> present =
-                result.present().stream()
-                    .filter(i -> i < commits.size())
-                    .mapToObj(commits::get)
-                    .toList();
-            if (!present.isEmpty()) {
-              accounting.confirm(present);
-              onChange.run();
-              request(); // further documents take their places
-            }
-          });
+          result -> settle(commits, result));
     }
     return commits.isEmpty() ? Outcome.DONE : new Outcome.Repeat(DELAY);
+  }
+
+  private void settle(List<Cid> commits, CheckResult result) {
+    List<Cid> settled = new ArrayList<>();
+    Set<Cid> lacking = new HashSet<>();
+    for (int i = 0; i < commits.size(); i++) {
+      Cid commit = commits.get(i);
+      if (result.present().get(i)) {
+        settled.add(commit);
+      } else if (checks.getOrDefault(commit, 0L) >= QUESTIONS_MAX) {
+        lacking.add(commit);
+      }
+    }
+    settled.addAll(accounting.needlessDeletions(lacking));
+    if (!settled.isEmpty()) {
+      accounting.confirm(settled);
+      onChange.run();
+      request(); // further documents take their places
+    }
   }
 }

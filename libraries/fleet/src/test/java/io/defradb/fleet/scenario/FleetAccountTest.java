@@ -371,6 +371,26 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenAnUnacknowledgedAndAnUnsentReading_whenDeletedAsTheirFlowEnds_thenTheFirstIsWithheld() {
+    DocId arrived = create(north, "Reading", "{'site':'north','value':1}");
+    SimulatedDisk.Copy beforeThePush = north.disk().copy();
+    settle();
+    north.kill();
+    north.disk().restore(beforeThePush);
+    offline(
+        () -> {
+          north.start();
+          north.replica().delete("Reading", arrived);
+          north.replica().delete("Reading", create(north, "Reading", "{'site':'north'}"));
+          SimulatedFleet.apply(
+              hub, YAML.replace(READING_FLOW, "direction: down, filter: site = x"));
+        });
+
+    awaitEntries("no_flow Reading 1");
+    assertThat(account().entries().get(0).samples()).containsExactly(arrived.text());
+  }
+
+  @Test
   void givenADeviceThatKeepsWriting_whenAPushEndsSoonAfterAFlowChanges_thenItIsNotWithheld() {
     String narrowed = YAML.replace(READING_FLOW, "direction: down, filter: site = x");
     fleet.network.part("hub-a", "north");

@@ -48,6 +48,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -315,12 +316,17 @@ public final class Accounting implements DeliveryProgress {
     return outbound(snapshot).unrelayed(collection, peerId);
   }
 
-  /** Returns withheld commits that may have been sent by an earlier filter, or before a cut. */
+  /**
+   * Returns withheld commits that may have been sent by an earlier filter, or before a cut. For a
+   * deleted document, they include the creation.
+   */
   public synchronized List<Cid> possiblyDelivered(int max) {
     try (Transaction transaction = database.begin(true)) {
-      withheld.update(transaction, outbound(transaction).rules());
-      return withheld
-          .uncertain(transaction)
+      List<WithheldRule> rules = outbound(transaction).rules();
+      withheld.update(transaction, rules);
+      return Stream.concat(
+              withheld.uncertain(transaction), withheld.unsentCreations(rules).map(LogEntry::seq))
+          .distinct()
           .sorted()
           .limit(max)
           .flatMap(seq -> transaction.log().entry(seq).map(LogEntry::cid).stream())
@@ -328,7 +334,19 @@ public final class Accounting implements DeliveryProgress {
     }
   }
 
-  /** Stores that a destination has some commits that count as withheld. */
+  /** Returns the deletions that need no delivery, because a hub lacks the documents' creations. */
+  public synchronized List<Cid> needlessDeletions(Set<Cid> lacking) {
+    try (Transaction transaction = database.begin(true)) {
+      return withheld
+          .unsentCreations(outbound(transaction).rules())
+          .filter(creation -> lacking.contains(creation.cid()))
+          .flatMap(creation -> Stream.ofNullable(creation.docId()))
+          .flatMap(docId -> transaction.commits().compositeHeads(docId).orElse(List.of()).stream())
+          .toList();
+    }
+  }
+
+  /** Stores that a destination has, or does not need, some commits that count as withheld. */
   public synchronized void confirm(List<Cid> commits) {
     ConflictRetry.OWN.commit(
         database,

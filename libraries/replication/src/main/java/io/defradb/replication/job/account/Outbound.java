@@ -151,7 +151,7 @@ final class Outbound {
                   : covering.stream().anyMatch(lacks);
           return isPending
               || (rule != null
-                  && rule.reason(docId, entry.seq()).filter(this::isFault).isPresent());
+                  && rule.reason(docId, entry.seq(), 0).filter(this::isFault).isPresent());
         };
     return new Undelivered(DeliveryMarks.read(transaction.local(), id).completeSeq(), test);
   }

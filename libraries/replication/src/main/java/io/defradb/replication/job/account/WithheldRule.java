@@ -37,6 +37,7 @@ final class WithheldRule {
 
   private final Scopes scopes;
   private final Scope scope;
+  private final boolean isOfDevice;
   private final Map<String, Long> earlier = new TreeMap<>();
 
   /** The backlog of a sync, whose last push of a document includes changes outside the filter. */
@@ -47,6 +48,7 @@ final class WithheldRule {
     this.transaction = outbound.transaction;
     this.collection = collection;
     this.scopes = scopes;
+    this.isOfDevice = destinations.kind() == Destinations.Kind.DEVICE;
     this.filter = destinations.pushed().get(collection.name());
     this.marks = DeliveryMarks.read(transaction.local(), collection.collectionId());
     // The backlog has the whole collection while a filter does not fit it.
@@ -89,16 +91,16 @@ final class WithheldRule {
    * Returns why the change of a log entry is withheld; empty if it is not. A grant or a revocation
    * needs only a flow, because the rights of a document are also sent after it has left a filter.
    */
-  Optional<Reason> reason(LogEntry entry, DocId docId) {
+  Optional<Reason> reason(LogEntry entry, DocId docId, long ruleSeq) {
     if (entry.kind() == LogEntry.Kind.ACCESS) {
       return filter == null
               && !(entry.origin() instanceof Origin.Remote)
               && !transaction.access().isExternal()
-          ? reason(docId, entry.seq())
+          ? reason(docId, entry.seq(), ruleSeq)
           : Optional.empty();
     }
     return OwnCommits.isOwn(entry)
-        ? reason(docId, entry.seq())
+        ? reason(docId, entry.seq(), ruleSeq)
             .filter(any -> new OwnCommits(transaction.commits()).isFirstEntry(entry))
         : Optional.empty();
   }
@@ -117,15 +119,21 @@ final class WithheldRule {
         : Optional.empty();
   }
 
-  /** Returns why the commit at a log position is withheld; empty if it is not. */
-  Optional<Reason> reason(DocId docId, long seq) {
+  /**
+   * Returns why the commit at a log position is withheld; empty if it is not. A deleted document
+   * that no peer knows needs no delivery.
+   *
+   * @param ruleSeq an earlier flow may have sent the creations up to this position without an
+   *     acknowledgement, so a device must ask its hub about them
+   */
+  Optional<Reason> reason(DocId docId, long seq, long ruleSeq) {
     long sharedSeq = scope.lastSharedSeq(docId);
     if (seq <= sharedSeq || isDelivered(docId, seq)) {
       return Optional.empty();
     }
-    StoredDocument document =
-        transaction.documents(Principal.NODE).get(collection, docId, true).orElse(null);
-    if (document == null || (document.isDeleted() && isUnknownToPeers(docId))) {
+    StoredDocument document = find(docId).orElse(null);
+    if (document == null
+        || unsentCreation(document).filter(it -> !isOfDevice || it.seq() > ruleSeq).isPresent()) {
       return Optional.empty();
     }
     if (syncBacklog != null && syncBacklog.isSentOutsideFilter(collection, document, seq)) {
@@ -159,14 +167,24 @@ final class WithheldRule {
                             .wasShared(docId, seq, mark.getValue()));
   }
 
-  /** Returns whether this node has created a document, and has sent nothing of it. */
-  private boolean isUnknownToPeers(DocId docId) {
+  /** Returns this node's creation of a deleted document, if nothing of it is known to be sent. */
+  Optional<LogEntry> unsentCreation(DocId docId) {
+    return find(docId).flatMap(this::unsentCreation);
+  }
+
+  private Optional<LogEntry> unsentCreation(StoredDocument document) {
+    DocId docId = document.docId();
+    if (!document.isDeleted() || !scope.wasNeverShared(docId)) {
+      return Optional.empty();
+    }
     CommitReader commits = transaction.commits();
-    return scope.wasNeverShared(docId)
-        && commits
-            .tip(collection, docId)
-            .flatMap(tip -> new OwnCommits(commits).creation(tip.heads()))
-            .filter(creation -> OwnCommits.isOwn(creation) && !isDelivered(docId, creation.seq()))
-            .isPresent();
+    return commits
+        .tip(collection, docId)
+        .flatMap(tip -> new OwnCommits(commits).creation(tip.heads()))
+        .filter(creation -> OwnCommits.isOwn(creation) && !isDelivered(docId, creation.seq()));
+  }
+
+  private Optional<StoredDocument> find(DocId docId) {
+    return transaction.documents(Principal.NODE).get(collection, docId, true);
   }
 }

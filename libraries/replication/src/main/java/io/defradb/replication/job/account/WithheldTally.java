@@ -59,7 +59,7 @@ final class WithheldTally {
   boolean examine(LogEntry next, DocId docId, WithheldRule rule) {
     // A tally with unnamed documents becomes stale instead, so that it counts no document twice.
     LogEntry entry = hasUnnamed() ? next : rule.affectedHead(next, docId).orElse(next);
-    Reason reason = rule.reason(entry, docId).orElse(null);
+    Reason reason = rule.reason(entry, docId, ruleSeq).orElse(null);
     if (reason == null) {
       isStale |= entry.op() != LogEntry.Op.CREATE && hasUnnamed();
       return true;
@@ -80,10 +80,10 @@ final class WithheldTally {
   }
 
   /** Returns whether a document was withheld before an entry already. */
-  private static boolean isCounted(LogEntry entry, DocId docId, WithheldRule rule) {
+  private boolean isCounted(LogEntry entry, DocId docId, WithheldRule rule) {
     return entry.heads().stream()
         .flatMap(parent -> rule.transaction.commits().entry(parent).stream())
-        .anyMatch(it -> OwnCommits.isOwn(it) && rule.reason(docId, it.seq()).isPresent());
+        .anyMatch(it -> OwnCommits.isOwn(it) && rule.reason(docId, it.seq(), ruleSeq).isPresent());
   }
 
   private void add(Reason reason, DocId docId, long seq) {
@@ -105,7 +105,7 @@ final class WithheldTally {
   /** Removes the named documents that are no longer withheld. */
   void recheck(WithheldRule rule) {
     for (Group group : groups.values()) {
-      group.named.entrySet().removeIf(it -> rule.reason(it.getKey(), it.getValue()).isEmpty());
+      group.named.entrySet().removeIf(it -> rule.reason(it.getKey(), it.getValue(), ruleSeq).isEmpty());
     }
     groups.values().removeIf(group -> group.named.isEmpty() && group.unnamed == 0);
   }
@@ -119,6 +119,13 @@ final class WithheldTally {
         .flatMap(group -> group.named.entrySet().stream())
         .filter(named -> named.getValue() <= ruleSeq || commits.isCut(named.getKey()))
         .map(Map.Entry::getValue);
+  }
+
+  /** Returns the creations of the named documents that are withheld only if a hub has them. */
+  Stream<LogEntry> unsentCreations(WithheldRule rule) {
+    return groups.values().stream()
+        .flatMap(group -> group.named.keySet().stream())
+        .flatMap(docId -> rule.unsentCreation(docId).stream());
   }
 
   boolean hasUnnamed() {

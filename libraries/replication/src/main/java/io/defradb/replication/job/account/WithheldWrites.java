@@ -87,6 +87,15 @@ final class WithheldWrites {
     return tallies.values().stream().flatMap(tally -> tally.uncertain(transaction.commits()));
   }
 
+  /** Returns the {@link WithheldTally#unsentCreations} of the last update. */
+  Stream<LogEntry> unsentCreations(List<WithheldRule> rules) {
+    return rules.stream()
+        .flatMap(
+            rule ->
+                find(rule.collection.collectionId()).stream()
+                    .flatMap(tally -> tally.unsentCreations(rule)));
+  }
+
   /** Notes that documents have left the tallies without an entry in the log. */
   void invalidate() {
     tallies.values().forEach(tally -> tally.isStale |= tally.hasUnnamed());
