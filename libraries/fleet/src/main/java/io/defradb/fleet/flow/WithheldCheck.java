@@ -22,8 +22,8 @@ import java.util.Set;
 /**
  * Asks a hub for the commits that count as withheld since a flow has changed. The hub has such a
  * commit if its acknowledgement was lost, or came after the change. It also asks for the commits of
- * cut documents, whose history may no longer show that they were within the flow. A deleted document
- * is no longer withheld if the hub lacks its creation. Used in its scope only.
+ * cut documents, whose history may no longer show that they were within the flow. A deleted
+ * document is no longer withheld if the hub lacks its creation. Used in its scope only.
  */
 final class WithheldCheck {
   /** The last pushes of the previous flows end within this time. */

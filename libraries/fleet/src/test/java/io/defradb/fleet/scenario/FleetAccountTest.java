@@ -391,6 +391,18 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenADeletedStrayReading_whenTheHubRestarts_thenItIsNotWithheldAgain() {
+    north.replica().delete("Reading", create(north, "Reading", "{'site':'stray'}"));
+    settle();
+
+    hub.kill();
+    hub.start();
+    settle();
+
+    assertThat(entries()).isEmpty();
+  }
+
+  @Test
   void givenADeviceThatKeepsWriting_whenAPushEndsSoonAfterAFlowChanges_thenItIsNotWithheld() {
     String narrowed = YAML.replace(READING_FLOW, "direction: down, filter: site = x");
     fleet.network.part("hub-a", "north");

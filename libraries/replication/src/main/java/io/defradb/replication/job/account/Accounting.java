@@ -365,14 +365,20 @@ public final class Accounting implements DeliveryProgress {
   /** Returns a test for the own heads that only an earlier filter has delivered. */
   public Predicate<LogEntry> deliveredEarlier(Transaction transaction) {
     Map<String, WithheldRule> rules = new HashMap<>();
-    outbound(transaction).rules().forEach(rule -> rules.put(rule.collection.collectionId(), rule));
+    Map<WithheldRule, Long> ruleSeqs = new HashMap<>();
+    for (WithheldRule rule : outbound(transaction).rules()) {
+      rules.put(rule.collection.collectionId(), rule);
+      WithheldTally.decode(rule.marks.examination())
+          .filter(tally -> tally.signature.equals(rule.signature()))
+          .ifPresent(tally -> ruleSeqs.put(rule, tally.ruleSeq));
+    }
     return entry -> {
       DocId docId = entry.docId();
       WithheldRule rule =
           OwnCommits.isOwn(entry) ? rules.get(LoggedCollection.id(transaction, entry)) : null;
       return rule != null
           && docId != null
-          && rule.wasDelivered(docId, entry.seq())
+          && rule.wasDelivered(docId, entry.seq(), ruleSeqs.getOrDefault(rule, Long.MAX_VALUE))
           && transaction.commits().compositeHeads(docId).orElse(List.of()).contains(entry.cid());
     };
   }

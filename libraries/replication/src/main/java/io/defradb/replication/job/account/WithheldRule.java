@@ -145,9 +145,15 @@ final class WithheldRule {
             : sharedSeq > 0 ? Reason.LEFT_FILTER : Reason.OUTSIDE_FILTER);
   }
 
-  /** Returns whether a commit is not sent now, and counts as delivered by an earlier filter. */
-  boolean wasDelivered(DocId docId, long seq) {
-    return isRestrictive() && seq > scope.lastSharedSeq(docId) && isDelivered(docId, seq);
+  /**
+   * Returns whether a commit is not sent now, and counts as delivered by an earlier filter. The
+   * marks also cover the deleted documents that have only existed outside the current filter.
+   */
+  boolean wasDelivered(DocId docId, long seq, long ruleSeq) {
+    return isRestrictive()
+        && seq > scope.lastSharedSeq(docId)
+        && isDelivered(docId, seq)
+        && find(docId).flatMap(this::unsharedCreation).filter(it -> it.seq() > ruleSeq).isEmpty();
   }
 
   /** Returns whether a commit outside the filter may still go with its document's last push. */
@@ -173,6 +179,11 @@ final class WithheldRule {
   }
 
   private Optional<LogEntry> unsentCreation(StoredDocument document) {
+    return unsharedCreation(document).filter(it -> !isDelivered(document.docId(), it.seq()));
+  }
+
+  /** Returns this node's creation of a deleted document that was never within the filter. */
+  private Optional<LogEntry> unsharedCreation(StoredDocument document) {
     DocId docId = document.docId();
     if (!document.isDeleted() || !scope.wasNeverShared(docId)) {
       return Optional.empty();
@@ -181,7 +192,7 @@ final class WithheldRule {
     return commits
         .tip(collection, docId)
         .flatMap(tip -> new OwnCommits(commits).creation(tip.heads()))
-        .filter(creation -> OwnCommits.isOwn(creation) && !isDelivered(docId, creation.seq()));
+        .filter(OwnCommits::isOwn);
   }
 
   private Optional<StoredDocument> find(DocId docId) {

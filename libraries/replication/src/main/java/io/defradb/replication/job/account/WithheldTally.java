@@ -105,7 +105,10 @@ final class WithheldTally {
   /** Removes the named documents that are no longer withheld. */
   void recheck(WithheldRule rule) {
     for (Group group : groups.values()) {
-      group.named.entrySet().removeIf(it -> rule.reason(it.getKey(), it.getValue(), ruleSeq).isEmpty());
+      group
+          .named
+          .entrySet()
+          .removeIf(it -> rule.reason(it.getKey(), it.getValue(), ruleSeq).isEmpty());
     }
     groups.values().removeIf(group -> group.named.isEmpty() && group.unnamed == 0);
   }
