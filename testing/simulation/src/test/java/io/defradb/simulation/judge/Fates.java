@@ -56,12 +56,13 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
 
   /**
    * The author may have missed an acknowledgement, so an alarm is never false here. An author that
-   * has deleted the document loses nothing by its erasure.
+   * has deleted the document, or has applied a later deletion, loses nothing by its erasure.
    */
   private void checkErased(Write write) {
     verdict.allowAlarm(write.type(), write.docId());
     if (isRemembered(write)
         && !world.ledger.isRetracted(write)
+        && !isDeletedSince(world, write)
         && world.members().noneMatch(hub -> hub.isHub && hub.hasEverApplied(write.cid()))) {
       requireAlarm(write, "an erasure has dropped a write silently");
     }
