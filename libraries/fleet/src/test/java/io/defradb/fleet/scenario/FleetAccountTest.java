@@ -403,6 +403,27 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenAnUnacknowledgedEditOfAnEndedFlow_whenItIsCut_thenItIsNotWithheld() {
+    String cutting = YAML + "retention: [{collection: Task, keepHistory: 1}]";
+    SimulatedFleet.apply(hub, cutting);
+    DocId task = create(north, "Task", "{'site':'north','text':'0'}");
+    update(north, "Task", task, "{'text':'1'}");
+    settle();
+    update(north, "Task", task, "{'text':'2'}");
+    SimulatedDisk.Copy beforeThePush = north.disk().copy();
+    settle();
+    north.kill();
+    north.disk().restore(beforeThePush);
+    List.of("3", "4").forEach(text -> update(hub, "Task", task, "{'text':'" + text + "'}"));
+    SimulatedFleet.apply(hub, cutting.replace("direction: both", "direction: down"));
+
+    north.start();
+
+    settle();
+    awaitEntries();
+  }
+
+  @Test
   void givenADeviceThatKeepsWriting_whenAPushEndsSoonAfterAFlowChanges_thenItIsNotWithheld() {
     String narrowed = YAML.replace(READING_FLOW, "direction: down, filter: site = x");
     fleet.network.part("hub-a", "north");

@@ -1,6 +1,7 @@
 package io.defradb.replication.job.account;
 
 import io.defradb.db.CommitReader;
+import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.account.OwnCommits;
@@ -105,12 +106,16 @@ final class WithheldTally {
   /** Removes the named documents that are no longer withheld. */
   void recheck(WithheldRule rule) {
     for (Group group : groups.values()) {
-      group
-          .named
-          .entrySet()
-          .removeIf(it -> rule.reason(it.getKey(), it.getValue(), ruleSeq).isEmpty());
+      group.named.entrySet().removeIf(it -> !isWithheld(it.getKey(), it.getValue(), rule));
     }
     groups.values().removeIf(group -> group.named.isEmpty() && group.unnamed == 0);
+  }
+
+  /** A cut only removes commits that a keeper has, or that a newer own commit follows. */
+  private boolean isWithheld(DocId docId, long seq, WithheldRule rule) {
+    Transaction transaction = rule.transaction;
+    return rule.reason(docId, seq, ruleSeq).isPresent()
+        && (!transaction.commits().isCut(docId) || transaction.log().entry(seq).isPresent());
   }
 
   /**
