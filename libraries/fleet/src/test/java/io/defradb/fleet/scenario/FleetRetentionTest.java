@@ -706,6 +706,29 @@ class FleetRetentionTest {
     fleet.await("it has returned", () -> !names(device).isEmpty());
   }
 
+  @Test
+  void givenARequestThatAPushHasFulfilled_whenItIsRepeatedAfterAnEviction_thenTheDocumentReturns() {
+    String yaml =
+        YAML.replace(", {name: hub-b}", "")
+                .replace(
+                    "direction: up",
+                    "direction: down, documents: used, filter: 'name = ${label.book}'")
+            + "retention: [{collection: Reading, evictAfter: 5s}]";
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of("book", "manual"));
+    DocId docId = create(fleet.hub, "draft");
+    assertThat(isFound(device, docId)).isFalse();
+    fleet.run(Duration.ofSeconds(5));
+    fleet.hub.replica().update(READING, docId, "{\"name\":\"manual\"}");
+    fleet.await("it is pushed", () -> !names(device).isEmpty());
+    fleet.await("it is evicted", () -> names(device).isEmpty());
+
+    assertThat(isFound(device, docId)).isFalse();
+
+    fleet.run(Duration.ofSeconds(1));
+    assertThat(names(device)).hasSize(1);
+  }
+
   private static boolean isFound(SimulatedMember node, DocId docId) {
     try (Transaction transaction = node.replica().database().begin(true)) {
       return new JsonDocuments(

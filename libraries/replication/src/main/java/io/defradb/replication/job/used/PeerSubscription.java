@@ -64,6 +64,10 @@ final class PeerSubscription {
     }
     outdated.keySet().retainAll(subscribed);
     wanted.retainAll(subscribed);
+    // A push can fulfil a request, too.
+    wanted.removeIf(
+        docId ->
+            !outdated.containsKey(docId) && transaction.commits().collectionOf(docId).isPresent());
     List<Use> due = new ArrayList<>();
     for (Use use : named) {
       boolean isAdded = !before.contains(use.docId());
@@ -74,6 +78,10 @@ final class PeerSubscription {
               && (wanted.add(use.docId()) || outdated.getOrDefault(use.docId(), 0) == ATTEMPTS_MAX);
       if (isAdded || isWantedAgain) {
         outdated.put(use.docId(), 0);
+      } else if (isMissed) {
+        // The peer has had nothing to send. Its later push does not return an evicted document if
+        // the commits are old, so the next periodic round asks again.
+        outdated.putIfAbsent(use.docId(), 1);
       }
       int attempts = outdated.getOrDefault(use.docId(), ATTEMPTS_MAX);
       boolean isUrgent = attempts == 0 && (isFirst || use.kind() != Use.Kind.CREATE);
