@@ -9,6 +9,7 @@ import io.defradb.simulation.world.World;
 import io.defradb.simulation.world.Write;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Checks that the hubs have equal documents, and each device those of its flows down. */
@@ -36,12 +37,25 @@ record Convergence(World world, Verdict verdict) {
             .orElse(null);
     if (!copy.isDeleted()
         && !writes.isEmpty()
-        && (source == null
-            || writes.stream().anyMatch(write -> world.ledger.follows(write, source)))) {
+        && (source == null || writes.stream().anyMatch(write -> replaces(write, source, copy)))) {
       verdict.fail("a value is outdated", "%s has %s after %s", hub, copy, writes);
     } else if (!copy.isDeleted() && source != null && hasLostToItself(hub, writes, source)) {
       verdict.fail("a hub has lost against itself", "%s has %s after %s", hub, copy, writes);
     }
+  }
+
+  /**
+   * Returns whether a write must win against an earlier one. It is an ordinary conflict if a
+   * restored author has repeated the earlier one concurrently.
+   */
+  private boolean replaces(Write later, Write earlier, Copy copy) {
+    Set<Cid> known = world.ledger.history(List.of(later.cid()));
+    return world.ledger.follows(later, earlier)
+        && world.ledger.history(copy.heads()).stream()
+            .filter(
+                it -> !known.contains(it) && earlier.author().hasRepeatedState(copy.docId(), it))
+            .map(it -> world.ledger.history(List.of(it)))
+            .noneMatch(it -> it.contains(earlier.cid()) && !it.contains(later.cid()));
   }
 
   /** Returns the heads of a copy, and the commits that a summary has removed from the history. */

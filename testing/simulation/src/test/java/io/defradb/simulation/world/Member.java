@@ -44,6 +44,7 @@ public final class Member {
 
   private final World world;
   private final Set<Cid> everApplied = new HashSet<>();
+  private final Set<Cid> ownStates = new HashSet<>();
   private final Set<DocId> everStored = new HashSet<>();
   private final Set<DocId> begunAgain = new HashSet<>();
 
@@ -277,6 +278,9 @@ public final class Member {
         if (!(entry.origin() instanceof Origin.Remote)) {
           taken.noteOwn(entry.cid(), entry.docId());
         }
+        if (!(entry.origin() instanceof Origin.Remote) && entry.fields().contains(Type.STATE)) {
+          ownStates.add(entry.cid());
+        }
         if (entry.signer() == null && entry.origin() instanceof Origin.Remote remote) {
           unsignedSenders.putIfAbsent(entry.cid(), remote.peerId());
         }
@@ -369,6 +373,12 @@ public final class Member {
   public boolean hasUnsignedFromRelay(Write write) {
     String sender = unsignedSenders.get(write.cid());
     return sender != null && !sender.equals(write.author().peerId);
+  }
+
+  /** Returns whether it has set the state in a commit that no application has asked for. */
+  public boolean hasRepeatedState(DocId docId, Cid commit) {
+    return ownStates.contains(commit)
+        && world.ledger.writes(docId).stream().noneMatch(it -> it.cid().equals(commit));
   }
 
   public boolean hasEverStored(DocId docId) {
