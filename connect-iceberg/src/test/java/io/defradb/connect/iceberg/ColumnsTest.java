@@ -96,6 +96,16 @@ class ColumnsTest extends LakeFixture {
               "timestamptz",
               OffsetDateTime.parse("1960-01-02T02:04:05.123456Z")),
           new Case(
+              ZONED,
+              "2020-01-01T00:00:00+23:00",
+              "timestamptz",
+              OffsetDateTime.parse("2019-12-31T01:00Z")),
+          new Case(
+              ZONED,
+              "2020-01-01T00:00:00.5-23:59",
+              "timestamptz",
+              OffsetDateTime.parse("2020-01-01T23:59:00.5Z")),
+          new Case(
               SchemaBuilder.string().name("io.debezium.data.Uuid").build(),
               ID.toString(),
               "uuid",

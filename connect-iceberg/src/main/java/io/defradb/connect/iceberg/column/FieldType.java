@@ -13,6 +13,8 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.iceberg.types.Type;
 import org.apache.iceberg.types.Types;
 import org.apache.kafka.connect.data.Decimal;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 record FieldType(Type.PrimitiveType type, UnaryOperator<Object> toIceberg) {
   private static final int DIGITS_MAX = 38;
+  private static final Pattern WITH_OFFSET =
+      Pattern.compile("(.+T[\\d:.]+)([+-])(\\d\\d):(\\d\\d)");
 
   /** Returns the type of a schema, or null if it is a list or has no Iceberg type. */
   static @Nullable FieldType of(Schema schema) {
@@ -69,7 +73,7 @@ record FieldType(Type.PrimitiveType type, UnaryOperator<Object> toIceberg) {
       case "io.debezium.time.ZonedTimestamp" ->
           new FieldType(
               Types.TimestampType.withZone(),
-              v -> OffsetDateTime.parse((String) v).truncatedTo(ChronoUnit.MICROS));
+              v -> zoned((String) v).truncatedTo(ChronoUnit.MICROS));
       case "io.debezium.data.Uuid" ->
           new FieldType(Types.UUIDType.get(), v -> UUID.fromString((String) v));
       case "io.debezium.data.VariableScaleDecimal" ->
@@ -112,6 +116,18 @@ record FieldType(Type.PrimitiveType type, UnaryOperator<Object> toIceberg) {
         v ->
             LocalDateTime.ofInstant(Instant.EPOCH.plus(number(v), unit), ZoneOffset.UTC)
                 .truncatedTo(ChronoUnit.MICROS));
+  }
+
+  /** Parses a time of RFC 3339, which allows offsets beyond the 18 hours of {@link ZoneOffset}. */
+  private static OffsetDateTime zoned(String text) {
+    Matcher offset = WITH_OFFSET.matcher(text);
+    if (!offset.matches()) {
+      return OffsetDateTime.parse(text);
+    }
+    return LocalDateTime.parse(offset.group(1))
+        .minus(
+            Duration.parse(offset.group(2) + "PT" + offset.group(3) + "H" + offset.group(4) + "M"))
+        .atOffset(ZoneOffset.UTC);
   }
 
   private static OffsetDateTime utc(Object date) {
