@@ -199,6 +199,32 @@ class ColumnsTest extends LakeFixture {
   }
 
   @Test
+  void givenATableWithNamesInLowerCase_whenWritten_thenTheTaskFailsUntilTheyAreRenamed()
+      throws Exception {
+    lake.catalog.createTable(
+        TestLake.USERS,
+        new org.apache.iceberg.Schema(
+            NestedField.optional(1, "_docid", Types.StringType.get()),
+            NestedField.optional(2, "firstname", Types.StringType.get())));
+    topic.put("a", document("firstName", TEXT, "Ada"));
+
+    assertThatThrownBy(() -> lake.write(topic))
+        .hasMessageContainingAll("column _docid", "to _docID");
+    lake.table().updateSchema().renameColumn("_docid", "_docID").commit();
+    assertThatThrownBy(() -> lake.write(topic))
+        .hasMessageContainingAll("column firstname", "to firstName");
+    lake.table().updateSchema().renameColumn("firstname", "firstName").commit();
+    lake.write(topic);
+
+    assertThat(lake.table().schema().columns())
+        .map(NestedField::name)
+        .containsExactly("_docID", "firstName", "__feed", "__seq", "__cid");
+    assertThat(lake.rows(TestLake.USERS))
+        .map(row -> row.getField("firstName"))
+        .containsExactly("Ada");
+  }
+
+  @Test
   void givenNoCreationOrEvolution_whenTheyAreNeeded_thenTheTaskFails() {
     topic.put("a", "Ann", 1);
     lake.settings.put("iceberg.tables.auto-create-enabled", "false");

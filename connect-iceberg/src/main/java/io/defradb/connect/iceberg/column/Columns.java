@@ -5,7 +5,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.iceberg.Schema;
@@ -51,6 +53,32 @@ public final class Columns {
               }
             });
     return new Schema(columns);
+  }
+
+  /**
+   * Returns a remedy if a missing column may exist in another case, as in a table of an engine that
+   * writes names in lower case. A second column would leave the first one empty.
+   */
+  public static Optional<String> findMiscased(Schema table, List<Field> fields) {
+    Map<String, String> wanted = new LinkedHashMap<>();
+    OWN.columns().forEach(own -> wanted.put(own.name(), own.name()));
+    names(fields, table).forEach((field, column) -> wanted.put(column, field.name()));
+    Map<String, String> unclaimed = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    table.columns().stream()
+        .map(NestedField::name)
+        .filter(name -> !wanted.containsKey(name))
+        .forEach(name -> unclaimed.put(name, name));
+    for (Map.Entry<String, String> column : wanted.entrySet()) {
+      String name = column.getValue();
+      String other = unclaimed.get(name);
+      if (other != null && table.asStruct().field(column.getKey()) == null) {
+        return Optional.of(
+            ("has the column %s, whose name differs from %s only in case. Rename it to %2$s, or"
+                    + " to any other name if it has other values")
+                .formatted(other, name));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Adds the columns that a table lacks, and widens those that are too narrow for the fields. */

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.iceberg.catalog.Catalog;
@@ -163,6 +164,10 @@ public final class CurrentStateTable {
   private RowMapping evolve(TableVersion version, List<Field> fields) {
     requireTopic(version, topic);
     if (options.isEvolved()) {
+      Optional<String> miscased = Columns.findMiscased(version.table().schema(), fields);
+      if (miscased.isPresent()) {
+        throw version.unusable(miscased.get());
+      }
       Columns.evolve(version.table(), fields);
     }
     for (NestedField own : Columns.OWN.columns()) {
