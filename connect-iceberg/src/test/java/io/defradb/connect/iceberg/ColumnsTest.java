@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
@@ -222,6 +223,36 @@ class ColumnsTest extends LakeFixture {
     assertThat(lake.rows(TestLake.USERS))
         .map(row -> row.getField("firstName"))
         .containsExactly("Ada");
+  }
+
+  @Test
+  void givenValuesThatTheSourceHasLeftOut_whenWritten_thenTheirRowsNameThemUntilTheyArrive()
+      throws Exception {
+    topic.put("a", document("name", TEXT, null));
+    lake.write(topic);
+    assertThat(lake.table().schema().findField("__omitted")).isNull();
+
+    topic
+        .put("b", document("name", TEXT, null))
+        .headers()
+        .addString("defradb.claim", "after.name,before.name");
+    topic
+        .put("c", document("name", TEXT, null))
+        .headers()
+        .addBytes("defradb.claim", "after.name".getBytes(StandardCharsets.UTF_8));
+    lake.write(topic);
+    assertThat(lake.rows(TestLake.USERS))
+        .map(row -> String.valueOf(row.getField("__omitted")))
+        .containsExactly("null", "[name]", "[name]");
+
+    topic
+        .put("c", document("name", TEXT, "Cid"))
+        .headers()
+        .addString("defradb.claim", "before.name");
+    lake.write(topic);
+    assertThat(lake.rows(TestLake.USERS))
+        .map(row -> row.getField("name") + " " + row.getField("__omitted"))
+        .containsExactly("null null", "null [name]", "Cid null");
   }
 
   @Test

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 record Change(ObjectNode row, Columns columns, boolean isErasure) {
   static final String DOC_ID = "_docID";
+
+  /** The column that lists the values which an event lacks. Only files with such rows have it. */
+  static final String OMITTED = "__omitted";
 
   /** The prefix of schema names that belong to the connector instead of a collection. */
   private static final String CONNECTOR = "io.defradb.connector.";
@@ -62,13 +67,14 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
     Header group = record.headers().lastHeader("defradb.group");
     String partial = record.headers().lastHeader("defradb.partial") == null ? "" : "/";
     row.put(
-        "__feed", (group == null ? partial : name(group) + "/") + source.path("feedId").asText());
+        "__feed", (group == null ? partial : text(group) + "/") + source.path("feedId").asText());
     row.put("__cid", source.path("cid").asText());
     row.put("__height", source.path("height").asLong());
     row.put("__schema", source.path("schemaVersion").asText());
     row.put("__ts_ms", event.path("ts_ms").asLong());
     row.put("__offset", record.offset());
-    JsonNode document = event.path(event.path("after").isObject() ? "after" : "before");
+    String image = event.path("after").isObject() ? "after" : "before";
+    JsonNode document = event.path(image);
     JsonNode fields = after(schema).path("fields");
     Map<String, String> names = Columns.names(fields);
     for (JsonNode field : fields) {
@@ -77,7 +83,24 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
         row.set(names.getOrDefault(name, name), Columns.value(field, document.path(name)));
       }
     }
-    return new Change(row, new Columns(EVENT_COLUMNS).and(Columns.of(fields, names)), isErasure);
+    Columns columns = new Columns(EVENT_COLUMNS).and(Columns.of(fields, names));
+    List<String> omitted = omitted(record, image + ".");
+    if (!omitted.isEmpty()) {
+      omitted.forEach(row.putArray(OMITTED)::add);
+      columns = columns.and(new Columns(Map.of(OMITTED, "VARCHAR[]")));
+    }
+    return new Change(row, columns, isErasure);
+  }
+
+  /** Returns the fields of an image whose values the source has left out. */
+  private static List<String> omitted(ConsumerRecord<byte[], byte[]> record, String prefix) {
+    Header claim = record.headers().lastHeader("defradb.claim");
+    return claim == null
+        ? List.of()
+        : Stream.of(text(claim).split(",", -1))
+            .filter(name -> name.startsWith(prefix))
+            .map(name -> name.substring(prefix.length()))
+            .toList();
   }
 
   /** Returns the DocID in the key of a tombstone; empty if the key is another field. */
@@ -90,8 +113,8 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
     }
   }
 
-  private static String name(Header group) {
-    return group.value() == null ? "" : new String(group.value(), StandardCharsets.UTF_8);
+  private static String text(Header header) {
+    return header.value() == null ? "" : new String(header.value(), StandardCharsets.UTF_8);
   }
 
   private static JsonNode after(JsonNode schema) {

@@ -34,6 +34,7 @@ record Columns(Map<String, String> types) {
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     taken.addAll(Change.EVENT_COLUMNS.keySet());
     taken.add(Lake.PARTITION_COLUMN);
+    taken.add(Change.OMITTED);
     Map<String, String> names = new HashMap<>();
     for (JsonNode field : fields) {
       String name = field.path("field").asText();

@@ -71,6 +71,24 @@ class LakeTest {
   }
 
   @Test
+  void givenValuesThatTheSourceHasLeftOut_whenQueried_thenTheirRowsNameThem() throws Exception {
+    write(0, event("c", 1, "f", "a", fields(NAME), "{\"name\":null}"));
+    write(
+        0,
+        event("u", 2, "f", "b", fields(NAME), "{\"name\":\"Bob\"}").put("claim", "before.name"),
+        event("u", 3, "f", "c", fields(NAME), "{\"name\":null}")
+            .put("claim", "after.name,before.name"));
+
+    try (Lake open = Lake.open(lake)) {
+      assertThat(Answers.documents(open, "User"))
+          .containsExactly(
+              "{\"_docID\":\"a\",\"name\":null,\"__omitted\":null}",
+              "{\"_docID\":\"b\",\"name\":\"Bob\",\"__omitted\":null}",
+              "{\"_docID\":\"c\",\"name\":null,\"__omitted\":[\"name\"]}");
+    }
+  }
+
+  @Test
   void givenAPatchedCollection_whenOldAndNewRowsMeet_thenOldRowsHaveNoValueInTheNewColumn()
       throws Exception {
     write(0, event("c", 1, "f", "a", fields(NAME), "{\"name\":\"Ann\"}"));
@@ -320,10 +338,12 @@ class LakeTest {
   private Change change(long offset, ObjectNode event) throws Exception {
     var record =
         new ConsumerRecord<>("defradb.User", 0, offset, new byte[0], json.writeValueAsBytes(event));
-    if (event.has("group")) {
-      record
-          .headers()
-          .add("defradb.group", event.path("group").asText().getBytes(StandardCharsets.UTF_8));
+    for (String header : List.of("group", "claim")) {
+      if (event.has(header)) {
+        record
+            .headers()
+            .add("defradb." + header, event.path(header).asText().getBytes(StandardCharsets.UTF_8));
+      }
     }
     return Change.of(record, json);
   }

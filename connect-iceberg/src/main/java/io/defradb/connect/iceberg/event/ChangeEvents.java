@@ -54,7 +54,9 @@ public final class ChangeEvents {
         required(source, "seq", Long.class),
         required(record.value(), "ts_ms", Long.class),
         field(source, "cid") instanceof String cid ? cid : "",
-        isDelete ? null : required(record.value(), "after", Struct.class));
+        isDelete
+            ? null
+            : OmittedValues.mark(record, required(record.value(), "after", Struct.class)));
   }
 
   private static boolean hasHeader(SinkRecord record, String name) {

@@ -1,0 +1,56 @@
+package io.defradb.connect.iceberg.event;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.Header;
+import org.apache.kafka.connect.sink.SinkRecord;
+
+/** Marks the values that the source has left out of an event, so that they differ from nulls. */
+final class OmittedValues {
+  private static final String FIELD = "__omitted";
+  private static final String AFTER = "after.";
+  private static final Schema NAMES = SchemaBuilder.array(Schema.STRING_SCHEMA).optional().build();
+
+  private OmittedValues() {}
+
+  /** Returns the document, with a further field that lists its omitted values if it has any. */
+  static Struct mark(SinkRecord record, Struct document) {
+    List<String> omitted = names(record);
+    if (omitted.isEmpty()) {
+      return document;
+    }
+    if (document.schema().field(FIELD) != null) {
+      throw new RejectedRecordException(
+          "it lacks values, and its own field "
+              + FIELD
+              + " is in the way of their list: exclude that field in the source connector");
+    }
+    SchemaBuilder schema = SchemaBuilder.struct();
+    document.schema().fields().forEach(field -> schema.field(field.name(), field.schema()));
+    var marked = new Struct(schema.field(FIELD, NAMES).build());
+    for (Field field : document.schema().fields()) {
+      marked.put(field.name(), document.getWithoutDefault(field.name()));
+    }
+    return marked.put(FIELD, omitted);
+  }
+
+  private static List<String> names(SinkRecord record) {
+    Header header = record.headers().lastWithName("defradb.claim");
+    if (header == null) {
+      return List.of();
+    }
+    String listed =
+        header.value() instanceof byte[] bytes
+            ? new String(bytes, StandardCharsets.UTF_8)
+            : String.valueOf(header.value());
+    return Stream.of(listed.split(",", -1))
+        .filter(name -> name.startsWith(AFTER))
+        .map(name -> name.substring(AFTER.length()))
+        .toList();
+  }
+}
