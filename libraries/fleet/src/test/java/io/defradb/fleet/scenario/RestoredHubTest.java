@@ -166,10 +166,7 @@ class RestoredHubTest {
     var written = readings(sites.hub);
     sites.await("the device has the writes", () -> readings(device).equals(written));
     if (changed.equals("label")) {
-      var change = new MemberChange("pump", "", Map.of("site", "south"), Set.of());
-      sites.hub.fleet().change(change, Confirmation.GIVEN);
-    } else if (changed.equals("end")) {
-      SimulatedFleet.apply(sites.hub, withoutFlows(yaml));
+      relabel(sites, "south");
     } else {
       SimulatedFleet.apply(sites.hub, yaml.replace("site = ${label.site}", "note = ${name}"));
     }
@@ -211,6 +208,42 @@ class RestoredHubTest {
     assertThat(readings(sites.hub)).isNotEqualTo(readings(pump));
     assertThat(pump.replication().account().entries())
         .containsExactly(AccountEntry.of(Reason.RETURN_REJECTED, READING, 1, List.of(docId)));
+  }
+
+  @Test
+  void givenALostWriteAfterAMoveOutOfTheFlow_whenItsOnlyHolderHadOtherLabels_thenItReturns() {
+    String yaml =
+        YAML.substring(0, YAML.indexOf("roles:"))
+            + "flows: [{collection: Reading, direction: both, filter: 'site = ${label.site}'}]";
+    var sites = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = sites.join("pump", "device", Map.of("site", "north"));
+    DocId docId =
+        sites
+            .hub
+            .replica()
+            .create(READING, "{\"name\":\"moved\",\"site\":\"north\"}", EncryptionChoice.NONE);
+    sites.await("the device has it", () -> readings(device).size() == 1);
+    sites.hub.replica().update(READING, docId, "{\"site\":\"south\"}");
+    relabel(sites, "south");
+    SimulatedDisk.Copy copy = sites.hub.disk().copy();
+    sites.hub.replica().update(READING, docId, "{\"total\":2}");
+    var written = readings(sites.hub);
+    sites.await("the device has the write", () -> readings(device).equals(written));
+    relabel(sites, "north");
+
+    sites.hub.kill();
+    sites.hub.disk().restore(copy);
+    sites.hub.start();
+    sites.run(Duration.ofMinutes(3));
+
+    assertThat(readings(sites.hub)).isEqualTo(written);
+    sites.awaitState(sites.hub, "pump", MemberStatus.State.OK);
+  }
+
+  private static void relabel(SimulatedFleet sites, String site) {
+    var change = new MemberChange("pump", "", Map.of("site", site), Set.of());
+    sites.hub.fleet().change(change, Confirmation.GIVEN);
+    sites.run(Duration.ofSeconds(30));
   }
 
   @Test

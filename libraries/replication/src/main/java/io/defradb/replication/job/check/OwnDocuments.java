@@ -22,6 +22,7 @@ import io.defradb.storage.Cursor;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** This node's side of a check of one collection, in one snapshot. Not thread-safe. */
@@ -195,6 +196,12 @@ final class OwnDocuments {
       heads = sent.sharedHeads(docId, copy.heads());
       if (!heads.isEmpty()) {
         duty = isPushed(docId) ? Duty.FULL : Duty.IF_STORED;
+        List<Cid> left = leftHeads(copy);
+        if (!heads.containsAll(left) && pushes.of(docId, copy.seq()) == Transit.Stage.DONE) {
+          // The document has changed after it had left the filter, and no push covers that.
+          heads = Stream.concat(heads.stream(), left.stream()).distinct().toList();
+          duty = Duty.UNSENT;
+        }
       } else if (isReceived) {
         heads = copy.receivedHeads();
         duty = isAuthority ? Duty.UNSENT : Duty.NONE;
