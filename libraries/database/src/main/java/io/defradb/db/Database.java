@@ -1,6 +1,8 @@
 package io.defradb.db;
 
 import io.defradb.db.log.Origin;
+import io.defradb.error.ErrorCode;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -43,6 +45,11 @@ public interface Database extends AutoCloseable {
    */
   default CompletionStage<Void> whenSynced() {
     return CompletableFuture.completedFuture(null);
+  }
+
+  /** Returns STORAGE_FULL, STORAGE_FAILED or CORRUPT if the store does not work fully. */
+  default Optional<ErrorCode> storeFailure() {
+    return Optional.empty();
   }
 
   /** Returns a sequence number up to which the log survives a power failure. It does not block. */

@@ -3,6 +3,7 @@ package io.defradb.fleet;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.PendingDocuments;
 import io.defradb.replication.Acknowledgements;
+import io.defradb.replication.ChangeAge;
 import io.defradb.replication.Warning;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,7 @@ public record MemberAccount(
     List<PendingDocuments> pending,
     @Nullable ReportMark mark) {
   /** A change that has waited for longer is overdue. */
-  public static final Duration OVERDUE = Duration.ofMinutes(1);
+  public static final Duration OVERDUE = ChangeAge.OVERDUE;
 
   /** Copies the lists. */
   public MemberAccount {

@@ -33,7 +33,7 @@ public enum Reason {
   RECEIVED_NOT_APPLIED(
       State.WITHHELD,
       "This node has received changes that it cannot show. Give it their encryption key, or the"
-          + " fields that their author has."),
+          + " fields that their author has. Write a protected value again if no member has it."),
   DELETED_ID(
       State.LOST,
       "This node has created documents with DocIDs that another node had deleted. Create them with"

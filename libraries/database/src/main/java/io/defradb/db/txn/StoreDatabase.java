@@ -31,6 +31,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -224,6 +225,11 @@ public final class StoreDatabase implements Database {
   @Override
   public CompletionStage<Void> whenSynced() {
     return syncs.whenSynced();
+  }
+
+  @Override
+  public Optional<ErrorCode> storeFailure() {
+    return store.failure().map(DefraException::code);
   }
 
   @Override

@@ -21,7 +21,6 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.SerialTasks;
 import io.defradb.schedule.Task;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -286,9 +285,9 @@ public final class Flows implements AutoCloseable {
     return current.pulled().equals(caughtUpFilters) ? known : known.plus(UNKNOWN_WAIT);
   }
 
-  /** On a hub, returns the other hubs that lack a change from before a time. Reads the store. */
-  public List<PeerId> hubsBehind(Instant time) {
-    return newest.linksAll() ? services.accounting().peersBehind(time) : List.of();
+  /** On a hub, returns the other hubs that lack an overdue change. Reads the store. */
+  public List<PeerId> hubsBehind() {
+    return newest.linksAll() ? services.accounting().peersBehind() : List.of();
   }
 
   /** Counts the rejected documents. Of those that are retried, only the listed ones are known. */

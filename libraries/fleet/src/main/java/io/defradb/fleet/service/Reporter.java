@@ -3,6 +3,7 @@ package io.defradb.fleet.service;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.RetentionSummary;
 import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.error.ErrorCode;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.flow.FlowStatus;
@@ -94,6 +95,7 @@ final class Reporter {
   MemberReport current(FleetState state) {
     FlowStatus status = flows.status();
     List<String> problems = new ArrayList<>(ownProblems(state));
+    links.database().storeFailure().map(Reporter::describe).ifPresent(problems::add);
     follower.deviations(state).forEach(it -> problems.add(it + REPAIR));
     tasks.poll();
     tasks.problem().ifPresent(problems::add);
@@ -135,6 +137,15 @@ final class Reporter {
         account(state, status));
   }
 
+  /** Returns a sentence without figures, because each change of a problem causes a report. */
+  private static String describe(ErrorCode storeFailure) {
+    return switch (storeFailure) {
+      case STORAGE_FULL -> "its disk is full, so it rejects all writes";
+      case CORRUPT -> "its store is corrupt; see its log";
+      default -> "its store has failed; see its log";
+    };
+  }
+
   /**
    * Omits the failed dials of a hub that has just connected, because a report precedes the link.
    */
@@ -152,9 +163,8 @@ final class Reporter {
   }
 
   private MemberAccount account(FleetState state, FlowStatus status) {
-    Instant overdue = links.clock().instant().minus(MemberAccount.OVERDUE);
     List<PeerId> hubsBehind =
-        MemberAccount.isOverdue(status.backlogAge()) ? flows.hubsBehind(overdue) : List.of();
+        MemberAccount.isOverdue(status.backlogAge()) ? flows.hubsBehind() : List.of();
     return new MemberAccount(
         status.account().entries(),
         links.warnings(),

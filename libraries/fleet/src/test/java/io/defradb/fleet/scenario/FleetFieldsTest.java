@@ -16,6 +16,7 @@ import io.defradb.acp.Principal;
 import io.defradb.acp.StaffPolicy;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
+import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.ipld.CborWriter;
@@ -23,6 +24,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.protocol.fieldkey.FieldKeyExchange;
 import io.defradb.replication.protocol.rpc.RpcClient;
+import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedStaff;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +104,34 @@ class FleetFieldsTest {
     assertThat(requestKeys()).contains(secrets());
     set(kiosk, ann, "{'review':'promoted'}");
     awaitShown("review", "promoted", fleet.hub, hubB, office);
+  }
+
+  @Test
+  void givenARestoredHub_whenACommitReturnsWithoutItsKey_thenItIsReportedUntilTheNextValue() {
+    hubB.kill();
+    office.kill();
+    SimulatedDisk.Copy backup = fleet.hub.disk().copy();
+    set(fleet.hub, ann, "{'name':'Anna','review':'promoted'}");
+    awaitShown("name", "Anna", kiosk);
+    fleet.hub.kill();
+    fleet.hub.disk().restore(backup);
+    fleet.hub.start();
+    awaitShown("name", "Anna", fleet.hub);
+
+    assertThat(fleet.hub.replication().account().entries())
+        .singleElement()
+        .matches(it -> it.reason().equals("received_not_applied"))
+        .matches(it -> it.samples().equals(List.of(ann.text())));
+    assertThat(kiosk.replication().account().entries()).isEmpty();
+    fleet.run(Duration.ofSeconds(40));
+    var check = fleet.hub.fleet().check(FleetCheck.Request.ALL).toCompletableFuture();
+    fleet.await("the check has ended", check::isDone);
+    assertThat(check.join().comparisons())
+        .extracting(FleetCheck.Comparison::result)
+        .contains(FleetCheck.Result.DIFFERENT);
+
+    set(fleet.hub, ann, "{'review':'promoted again'}");
+    assertThat(fleet.hub.replication().account().entries()).isEmpty();
   }
 
   private List<String> secrets() {

@@ -382,6 +382,11 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     return lacksIdentity;
   }
 
+  /** Returns whether this node is a hub of a fleet. */
+  public boolean isOnHub() {
+    return rules.members().isAuthority(PeerId.parse(views.self));
+  }
+
   /** Returns whether the peer is a member of the fleet that enforces the policies itself. */
   public boolean sharesRights() {
     return rules.members().sharesRights(peer);

@@ -9,6 +9,7 @@ import io.defradb.storage.WriteBatch;
 import io.defradb.storage.memory.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** A disk that keeps a node's data when its process ends. It can be full, or lose its power. */
@@ -64,7 +65,7 @@ public final class SimulatedDisk {
       public void write(WriteBatch batch, Durability durability) {
         requireAlive();
         if (isFull) {
-          throw new DefraException(ErrorCode.STORAGE_FULL, "the disk is full");
+          throw failure().orElseThrow();
         }
         stored.write(batch, durability);
         written.add(batch);
@@ -77,6 +78,13 @@ public final class SimulatedDisk {
       public void sync() {
         requireAlive();
         synced = written.size();
+      }
+
+      @Override
+      public Optional<DefraException> failure() {
+        return isFull
+            ? Optional.of(new DefraException(ErrorCode.STORAGE_FULL, "the disk is full"))
+            : Optional.empty();
       }
 
       @Override

@@ -3,6 +3,7 @@ package io.defradb.simulation.feature;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.StaffPolicy;
 import io.defradb.document.DocId;
+import io.defradb.simulation.judge.Statuses;
 import io.defradb.simulation.judge.Verdict;
 import io.defradb.simulation.world.Applications;
 import io.defradb.simulation.world.Copy;
@@ -115,6 +116,9 @@ public final class ProtectedFields implements Feature {
           verdict.fail("a protected value does not arrive", "%s has %s", member, copy);
         } else {
           verdict.allowAlarm(copy.type(), copy.docId()); // the only key was on a disk that is gone
+          if (member.isHub && !new Statuses(world).names(member, copy.type(), copy.docId())) {
+            verdict.fail("a protected value is lost silently", "%s has %s", member, copy);
+          }
         }
       }
     }

@@ -10,9 +10,11 @@ import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.ChangeAge;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -90,9 +92,12 @@ public final class Copy {
     return until == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(until));
   }
 
-  /** Returns the whole seconds between two times, and at least 1. */
+  /** Returns the {@link ChangeAge} in whole seconds, and at least 1. */
   public static long ageSeconds(Instant then, Instant now) {
-    return Math.max(1, now.getEpochSecond() - then.getEpochSecond());
+    return Math.max(
+        1,
+        ChangeAge.of(then.truncatedTo(ChronoUnit.SECONDS), now.truncatedTo(ChronoUnit.SECONDS))
+            .toSeconds());
   }
 
   public Presence presence() {

@@ -4,9 +4,11 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PendingCommitStore;
+import io.defradb.document.DocId;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.PeerView;
 import io.defradb.replication.gate.problem.CommitProblems;
+import io.defradb.replication.gate.problem.MissingFieldKeys;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +42,13 @@ public final class ProblemReader {
         .filter(pending -> pending.peerId().equals(view.peer().toString()))
         .limit(LISTED_MAX)
         .forEach(pending -> listed.add(problems.missingKey(pending.docId(), pending.cid())));
+    if (!isOwnOnly && view.isOnHub()) {
+      MissingFieldKeys.of(transaction, collection).stream()
+          .filter(problem -> view.scope(collectionId).contains(new DocId(problem.docId())))
+          .filter(problem -> view.mayName(collectionId, new DocId(problem.docId())))
+          .limit(LISTED_MAX - listed.size())
+          .forEach(listed::add);
+    }
     var examined = new AtomicInteger();
     problems.scan(
         field -> {

@@ -22,6 +22,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.ChangeAge;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.PeerAccount;
 import io.defradb.replication.gate.scope.Scopes;
@@ -43,6 +44,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -196,14 +198,13 @@ public final class Accounting implements DeliveryProgress {
   }
 
   private Account account(Backlog.Size pending, List<AccountEntry> entries, long acknowledged) {
-    Instant oldest = pending.oldest();
-    Duration age = oldest == null ? Duration.ZERO : Duration.between(oldest, clock.instant());
     return new Account(
-        pending.documents(),
-        age.isNegative() ? Duration.ZERO : age,
-        pending.byCollection(),
-        entries,
-        acknowledged);
+        pending.documents(), age(pending), pending.byCollection(), entries, acknowledged);
+  }
+
+  private Duration age(Backlog.Size pending) {
+    Instant oldest = pending.oldest();
+    return oldest == null ? Duration.ZERO : ChangeAge.of(oldest, clock.instant());
   }
 
   /**
@@ -217,7 +218,9 @@ public final class Accounting implements DeliveryProgress {
     if (isWithheld) {
       outbound.counting().ifPresent(it -> derived.addAll(it.asWithheld(Reason.REVOKED)));
     }
-    derived.addAll(ReceivedWrites.unapplied(transaction));
+    derived.addAll(
+        ReceivedWrites.unapplied(
+            transaction, outbound.destinations.kind() == Destinations.Kind.HUB));
     derived.addAll(
         receivers.backlogs.stream()
             .flatMap(backlog -> backlog.unaccepted().stream())
@@ -280,14 +283,13 @@ public final class Accounting implements DeliveryProgress {
         });
   }
 
-  /** Returns the destinations that lack a pending change from before a time. */
-  public List<PeerId> peersBehind(Instant time) {
+  /** Returns the destinations that lack an overdue change. */
+  public List<PeerId> peersBehind() {
     List<PeerId> behind = new ArrayList<>();
     try (Transaction transaction = database.begin(true)) {
       Outbound outbound = outbound(transaction);
       for (int i = 0; i < outbound.backlogs.size(); i++) {
-        Instant oldest = outbound.backlogs.get(i).size().oldest();
-        if (oldest != null && oldest.isBefore(time)) {
+        if (age(outbound.backlogs.get(i).size()).compareTo(ChangeAge.OVERDUE) > 0) {
           outbound.destinations.peers().get(i).ifPresent(behind::add);
         }
       }
@@ -364,21 +366,23 @@ public final class Accounting implements DeliveryProgress {
 
   /** Returns a test for the own heads that only an earlier filter has delivered. */
   public Predicate<LogEntry> deliveredEarlier(Transaction transaction) {
-    Map<String, WithheldRule> rules = new HashMap<>();
-    Map<WithheldRule, Long> ruleSeqs = new HashMap<>();
+    Map<String, BiPredicate<DocId, Long>> rules = new HashMap<>();
     for (WithheldRule rule : outbound(transaction).rules()) {
-      rules.put(rule.collection.collectionId(), rule);
-      WithheldTally.decode(rule.marks.examination())
-          .filter(tally -> tally.signature.equals(rule.signature()))
-          .ifPresent(tally -> ruleSeqs.put(rule, tally.ruleSeq));
+      long ruleSeq =
+          WithheldTally.decode(rule.marks.examination())
+              .filter(tally -> tally.signature.equals(rule.signature()))
+              .map(tally -> tally.ruleSeq)
+              .orElse(Long.MAX_VALUE);
+      rules.put(
+          rule.collection.collectionId(), (docId, seq) -> rule.wasDelivered(docId, seq, ruleSeq));
     }
     return entry -> {
       DocId docId = entry.docId();
-      WithheldRule rule =
+      BiPredicate<DocId, Long> wasDelivered =
           OwnCommits.isOwn(entry) ? rules.get(LoggedCollection.id(transaction, entry)) : null;
-      return rule != null
+      return wasDelivered != null
           && docId != null
-          && rule.wasDelivered(docId, entry.seq(), ruleSeqs.getOrDefault(rule, Long.MAX_VALUE))
+          && wasDelivered.test(docId, entry.seq())
           && transaction.commits().compositeHeads(docId).orElse(List.of()).contains(entry.cid());
     };
   }

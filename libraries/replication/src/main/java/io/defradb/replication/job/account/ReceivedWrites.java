@@ -7,6 +7,7 @@ import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PendingCommitStore;
 import io.defradb.document.DocId;
 import io.defradb.replication.gate.problem.CommitProblems;
+import io.defradb.replication.gate.problem.MissingFieldKeys;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,8 @@ final class ReceivedWrites {
 
   private ReceivedWrites() {}
 
-  static List<DerivedEntry> unapplied(Transaction transaction) {
+  /** Returns the entries. A hub also counts the protected values whose keys it lacks. */
+  static List<DerivedEntry> unapplied(Transaction transaction, boolean isOnHub) {
     List<PendingCommit> waiting = PendingCommitStore.ofKeys(transaction.local(), null, COUNTED_MAX);
     List<DerivedEntry> entries = new ArrayList<>();
     for (CollectionVersion collection : transaction.catalog().active()) {
@@ -39,6 +41,10 @@ final class ReceivedWrites {
         if (commit.docId() != null && commit.collectionId().equals(collection.collectionId())) {
           docIds.add(commit.docId());
         }
+      }
+      if (isOnHub) {
+        MissingFieldKeys.of(transaction, collection)
+            .forEach(problem -> docIds.add(new DocId(problem.docId())));
       }
       if (!docIds.isEmpty()) {
         entries.add(

@@ -164,7 +164,9 @@ final class CollectionCheck {
     Transaction transaction = view.transaction();
     OwnDocuments own = own(view);
     Copy.unmarkedUntil(transaction, collection).ifPresent(this::noteUnmarked);
-    unapplied = new UnappliedChanges(transaction, collection).find(peerProblems, own::contains);
+    unapplied =
+        new UnappliedChanges(transaction, collection, view.isOnHub())
+            .find(peerProblems, own::contains);
     if (expected.isFlow() && context.rules().flows().subscribesUsed(collection)) {
       used =
           context.usedDocuments().apply(transaction).stream()

@@ -90,7 +90,10 @@ public record PeerComparison(CheckContext context, PeerChecks checks, HeadExchan
             problems ->
                 context
                     .sets()
-                    .query(it -> new UnappliedChanges(it, collection).find(problems, any -> true)))
+                    .query(
+                        it ->
+                            new UnappliedChanges(it, collection, false)
+                                .find(problems, any -> true)))
         .thenCombine(
             exchange.compare(peer, id, max),
             (unapplied, differences) -> {

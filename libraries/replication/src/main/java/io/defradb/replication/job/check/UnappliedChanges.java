@@ -9,6 +9,7 @@ import io.defradb.replication.CheckReport.Kind;
 import io.defradb.replication.CheckReport.Side;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.problem.CommitProblems;
+import io.defradb.replication.gate.problem.MissingFieldKeys;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashSet;
 import java.util.List;
@@ -20,8 +21,10 @@ import java.util.function.Predicate;
 /**
  * Finds the documents that differ between this node and a peer because only one of the nodes shows
  * a value that both have stored.
+ *
+ * @param isOnHub whether this node should have the keys of all protected values
  */
-record UnappliedChanges(Transaction transaction, CollectionVersion collection) {
+record UnappliedChanges(Transaction transaction, CollectionVersion collection, boolean isOnHub) {
   private static final int DOCUMENTS_MAX = 100_000;
 
   /**
@@ -43,6 +46,11 @@ record UnappliedChanges(Transaction transaction, CollectionVersion collection) {
       }
     }
 
+    if (isOnHub) {
+      MissingFieldKeys.of(transaction, collection).stream()
+          .filter(problem -> isCompared.test(new DocId(problem.docId())))
+          .forEach(problem -> add(all, problem, Side.HERE));
+    }
     var problems = new CommitProblems(transaction, collection);
     problems.scan(
         field -> {

@@ -2,6 +2,7 @@ package io.defradb.replication.job.check;
 
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.ChangeAge;
 import io.defradb.replication.CheckReport.Finding;
 import io.defradb.replication.CheckReport.Kind;
 import io.defradb.replication.CheckReport.Side;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param here what this node lacks; {@code null} = nothing
  */
 record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable Lack here) {
-  private static final long OVERDUE_SECONDS = 60;
+  private static final long OVERDUE_SECONDS = ChangeAge.OVERDUE.toSeconds();
 
   /** The way in which one node lacks the other's commits. */
   record Lack(Kind kind, String detail, @Nullable Cause cause) {

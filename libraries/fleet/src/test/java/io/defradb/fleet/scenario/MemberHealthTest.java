@@ -1,0 +1,64 @@
+package io.defradb.fleet.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.fleet.FleetCheck;
+import io.defradb.fleet.MemberStatus;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A member whose machine is at fault is not ok. */
+class MemberHealthTest {
+  private static final String YAML =
+      """
+      name: plants
+      hubs: [{name: hub-a}]
+      schema: "type Reading { text: String }"
+      flows: [{collection: Reading, direction: up, rate: 1KB/s}]
+      """;
+
+  private final SimulatedFleet fleet = new SimulatedFleet(1, YAML, true);
+  private final SimulatedMember pump = fleet.join("pump", "", Map.of());
+
+  private MemberStatus status() {
+    return SimulatedFleet.find(fleet.hub, "pump").orElseThrow();
+  }
+
+  @Test
+  void givenAnIdleDevice_whenItsDiskIsFull_thenItIsFailingUntilThereIsSpace() {
+    fleet.run(Duration.ofMinutes(2));
+
+    pump.disk().setFull(true);
+    fleet.run(Duration.ofSeconds(10));
+    assertThat(status().state()).isEqualTo(MemberStatus.State.FAILING);
+    assertThat(status().report().problems()).contains("its disk is full, so it rejects all writes");
+
+    pump.disk().setFull(false);
+    fleet.awaitState(fleet.hub, "pump", MemberStatus.State.OK);
+  }
+
+  @Test
+  void givenABacklog_whenTheClockIsSetBack_thenItIsOverdue() {
+    fleet.run(Duration.ofSeconds(40));
+    for (int i = 0; i < 600; i++) {
+      pump.replica().create("Reading", "{\"text\":\"" + i + "\"}", EncryptionChoice.NONE);
+      pump.replica().create("Reading", "{\"text\":\"-" + i + "\"}", EncryptionChoice.NONE);
+    }
+    pump.kill();
+    pump.setClockOffset(Duration.ofDays(-1));
+    pump.start();
+    fleet.run(Duration.ofSeconds(70));
+
+    assertThat(status().report().backlog()).isPositive();
+    assertThat(status().state()).isEqualTo(MemberStatus.State.LAGGING);
+    var check = fleet.hub.fleet().check(FleetCheck.Request.ALL).toCompletableFuture();
+    fleet.await("the check has ended", check::isDone);
+    assertThat(check.join().comparisons())
+        .extracting(FleetCheck.Comparison::result)
+        .containsExactly(FleetCheck.Result.UNVERIFIED);
+  }
+}
