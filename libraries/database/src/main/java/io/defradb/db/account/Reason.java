@@ -25,7 +25,8 @@ public enum Reason {
   REJECTED(
       State.WITHHELD,
       "The receiver rejects the changes. Grant their author the right there, or move the documents"
-          + " into the author's filter."),
+          + " into the author's filter. If a revoked member has signed earlier changes, export the"
+          + " documents and write them again at a hub."),
   NOT_APPLIED(
       State.WITHHELD,
       "The receiver has stored the changes, but lacks a key or a fitting field to show them. The"

@@ -25,6 +25,12 @@ import java.util.stream.Collectors;
  */
 record Installation(
     Transaction transaction, Catalog catalog, Definitions definitions, Predicate<String> mayMove) {
+  /** Each member moves its own copies, and moves no deletion. */
+  static final String MOVE_WARNING =
+      "If several members move their copies of one document, copies that differ become separate"
+          + " documents or conflict, and a document returns that only some of them have deleted or"
+          + " erased";
+
   /** The creator that is recorded with a fleet's policies. */
   private static final Principal CREATOR = new Principal("fleet");
 
@@ -81,7 +87,9 @@ record Installation(
               + local.name()
               + " has another ID than the fleet's, so its documents ("
               + transaction.documents(Principal.NODE).count(local, false)
-              + ") would be moved: they would get new DocIDs, lose their history and enter the flows. Confirm that with `moveDocuments: ["
+              + ") would be moved: they would get new DocIDs, lose their history and enter the flows. "
+              + MOVE_WARNING
+              + ". Confirm that with `moveDocuments: ["
               + local.name()
               + "]` in the fleet's file, or export the documents and drop the collection");
     }

@@ -74,7 +74,8 @@ final class LayoutSteps {
     for (String type : layout.movedTypes()) {
       parts.put(
           "permission to move documents of " + type,
-          "where a member's type has another ID, they get new DocIDs and lose their history");
+          "where a member's type has another ID, they get new DocIDs and lose their history. "
+              + Installation.MOVE_WARNING);
     }
     for (Hub hub : layout.hubs()) {
       parts.put(

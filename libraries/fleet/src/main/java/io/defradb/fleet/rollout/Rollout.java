@@ -184,7 +184,9 @@ public record Rollout(Database database, boolean movesDocuments) {
                         + it.name()
                         + " has another ID than this node's, so its documents ("
                         + it.movedDocuments()
-                        + ") get new DocIDs and begin a new history."));
+                        + ") get new DocIDs and begin a new history. "
+                        + Installation.MOVE_WARNING
+                        + "."));
     imported.omitted().forEach(it -> notes.add("This node omits " + it + "."));
     return new Result(imported.droppedIds(), List.copyOf(notes));
   }

@@ -277,7 +277,7 @@ class RolloutTest {
     Description unconfirmed = hub.publish(yaml).next();
     assertThatThrownBy(() -> device.apply(unconfirmed))
         .hasMessageContaining("its documents (1) would be moved")
-        .hasMessageContaining("moveDocuments: [A]");
+        .hasMessageContainingAll("moveDocuments: [A]", "become separate documents");
     assertThat(device.type("A").collectionId()).isEqualTo(former);
     Description description = hub.publish(yaml + "\nmoveDocuments: [A]").next();
     Rollout.Result joined = device.apply(description);
@@ -296,7 +296,10 @@ class RolloutTest {
     assertThat(device.type("A").field("own")).isPresent();
     assertThat(device.count("A")).isEqualTo(1);
     assertThat(joined.droppedIds()).containsExactly(former);
-    assertThat(joined.notes()).singleElement().asString().contains("new DocIDs");
+    assertThat(joined.notes())
+        .singleElement()
+        .asString()
+        .contains("new DocIDs", "become separate documents");
     assertThat(device.apply(description).notes()).isEmpty();
   }
 
