@@ -11,6 +11,7 @@ import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Group;
 import io.defradb.cli.command.Terminal;
 import io.defradb.client.oneshot.OneShotClient;
+import io.defradb.text.ControlCharacters;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -98,7 +99,13 @@ final class ErasureCommands {
     int imported = 0;
     for (String line : text.lines().filter(each -> !each.isBlank()).toList()) {
       try {
-        node.send("POST", "/erasure/import", Map.of(), JsonBody.utf8(line));
+        JsonNode status =
+            NodeCall.parse(node.send("POST", "/erasure/import", Map.of(), JsonBody.utf8(line)));
+        JsonNode own = status.path("nodes").path(0);
+        if (own.has("detail")) {
+          String warning = "order " + id(status) + " on this node: " + own.path("detail").asText();
+          call.console().err().println("Warning: " + ControlCharacters.escape(warning));
+        }
       } catch (CommandException failure) {
         throw new CommandException(
             "order " + (imported + 1) + " of the file: " + failure.getMessage(), failure);

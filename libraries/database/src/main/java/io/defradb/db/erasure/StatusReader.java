@@ -49,10 +49,11 @@ final class StatusReader {
     Map<String, Receipt> receipts = holders.receipts(id);
     Receipt own = receipts.remove("");
     List<Node> nodes = new ArrayList<>();
-    nodes.add(
+    Node self =
         own == null || records.isWaiting(id)
             ? new Node(peers.self(), "this node", State.PENDING, null, blockingReason)
-            : confirmed(peers.self(), "this node", own, signer));
+            : confirmed(peers.self(), "this node", own, signer);
+    nodes.add(isForAnotherCollection(order) ? withoutEffect(self, order) : self);
     long appliedSeq = records.appliedSeq(id).orElse(Long.MAX_VALUE);
     for (ErasurePeers.Node node : others(stored, own, receipts)) {
       Receipt receipt = receipts.get(node.peerId());
@@ -67,6 +68,23 @@ final class StatusReader {
               : found);
     }
     return new ErasureStatus(order, signer, nodes, consumers(order, appliedSeq));
+  }
+
+  private boolean isForAnotherCollection(ErasureOrder order) {
+    return transaction
+        .catalog()
+        .activeByName(order.collection())
+        .filter(it -> !it.collectionId().equals(order.collectionId()))
+        .isPresent();
+  }
+
+  private static Node withoutEffect(Node self, ErasureOrder order) {
+    String detail =
+        "its collection "
+            + order.collection()
+            + " has another ID than the order's, so documents that were moved or imported into it"
+            + " have other DocIDs, and stay. Erase them by a filter";
+    return new Node(self.peerId(), self.name(), self.state(), self.time(), detail);
   }
 
   /** Returns the other nodes that may have had the documents, the known nodes first. */

@@ -127,6 +127,16 @@ class PeerErasureTest extends RetentionNodes {
   }
 
   @Test
+  void givenAnOrderForAnotherIdOfTheCollection_whenImported_thenItsStatusSaysWhatStays() {
+    ErasureOrder own = hub.erasures().export(erase(hub, replicated("Ann")));
+    var foreign = new ErasureOrder("another", own.collection(), own.time(), own.docIds());
+
+    assertThat(hub.erasures().repeat(foreign, Principal.NODE).nodes().get(0).detail())
+        .contains("has another ID", "Erase them by a filter");
+    assertThat(hub.erasures().status(own.id()).nodes().get(0).detail()).isEmpty();
+  }
+
+  @Test
   void givenThatAllNodesAreRestored_whenTheExportedOrderIsImported_thenAllEraseAgain() {
     DocId ann = replicated("Ann");
     SimulatedDisk.Copy edgeCopy = edge.disk().copy();
