@@ -132,6 +132,33 @@ class FleetRevocationsTest {
     fleet.await("the note has ended", () -> fleet.hub.replication().warnings().isEmpty());
   }
 
+  @Test
+  void givenARestoredHub_whenOnlyAReaderKnowsARevocation_thenTheHubWarnsUntilItIsRepeated() {
+    var fleet = new SimulatedFleet(1, YAML + FLOW.replace("both", "down"));
+    bob = fleet.node("bob");
+    SimulatedMember device = fleet.join("device", "device", Map.of());
+    DocId ann = create(fleet.hub, "Ann", "diligent");
+    grant(fleet.hub, ann, "colleague", bob);
+    fleet.await("Bob reads on the device", () -> bobReads(device, ann));
+    SimulatedDisk.Copy backup = fleet.hub.disk().copy();
+    revoke(fleet.hub, ann, "colleague", bob);
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(notesOfHub(fleet)).isEmpty();
+
+    fleet.hub.kill();
+    fleet.hub.disk().restore(backup);
+    fleet.hub.start();
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(notesOfHub(fleet)).contains("rights_revoked_elsewhere", ann.text());
+
+    revoke(fleet.hub, ann, "colleague", bob);
+    fleet.await("the note has ended", () -> notesOfHub(fleet).isEmpty());
+  }
+
+  private static String notesOfHub(SimulatedFleet fleet) {
+    return String.join("", SimulatedFleet.find(fleet.hub, "hub-a").orElseThrow().report().notes());
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", ", filter: name = Ann"})
   void givenAnEvictedDocument_whenItsDeviceGrantsAndRevokes_thenTheHubFollows(String filter) {

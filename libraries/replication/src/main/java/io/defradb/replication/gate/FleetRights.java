@@ -52,18 +52,27 @@ final class FleetRights extends PeerRights {
     return view.views.scopes().matching(transaction, collection, filter).lastSharedSeq(docId) > 0;
   }
 
-  /** A device keeps the documents of a flow that has ended, so it follows its hubs' revocations. */
+  /**
+   * A device keeps the documents of a flow that has ended, so it follows its hubs' revocations. A
+   * hub follows those of its readers, to report any that it lacks.
+   */
   @Override
   public boolean areRevocationsAccepted() {
-    return areAccepted() || (view.sharesRights() && members.isAuthority(view.peer));
+    return areAccepted()
+        || (view.sharesRights()
+            && (members.isAuthority(view.peer)
+                || !members.grantedFilters(view.peer, id).isEmpty()));
   }
 
   /** Includes a writer whose earlier filter has matched, which may be the last to know of one. */
   @Override
   public boolean mayRevoke(DocId docId) {
-    return members.isAuthority(view.peer)
-        || (areAccepted()
-            && members.grantedFilters(view.peer, id).stream().anyMatch(it -> matched(it, docId)));
+    return members.isAuthority(view.peer) || (areAccepted() && mayKnowRevocations(docId));
+  }
+
+  @Override
+  public boolean mayKnowRevocations(DocId docId) {
+    return members.grantedFilters(view.peer, id).stream().anyMatch(it -> matched(it, docId));
   }
 
   @Override

@@ -106,8 +106,13 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
     return view.rules.exchangesRights(view.peer) && view.receives(collection);
   }
 
-  /** Returns whether the peer's revocations are accepted, even if no other rights are. */
+  /** Returns whether the peer's revocations are read, even if no other rights are accepted. */
   public abstract boolean areRevocationsAccepted();
+
+  /** Returns whether this node may have sent the peer the revocations of a document. */
+  public boolean mayKnowRevocations(DocId docId) {
+    return false;
+  }
 
   /** Returns whether the peer may revoke relationships to a document, even if it may grant none. */
   public abstract boolean mayRevoke(DocId docId);

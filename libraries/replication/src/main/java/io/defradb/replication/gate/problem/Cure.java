@@ -15,9 +15,11 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,12 +45,26 @@ public record Cure(Kind kind, String subject) {
     OPENED,
     ERASED,
     /** A later write has replaced the concurrent values of the field that is the subject. */
-    REWRITTEN
+    REWRITTEN,
+    /**
+     * No relationship of the subject is granted. Each line has a relation, a space and an actor.
+     */
+    REVOKED
   }
 
   /** Creates a cure without a subject. */
   public Cure(Kind kind) {
     this(kind, "");
+  }
+
+  /** Creates the cure that needs some relationships of a document to be revoked. */
+  public static Cure revoked(Collection<DocumentRights.Key> relationships) {
+    return new Cure(
+        Kind.REVOKED, relationships.stream().map(Cure::line).collect(Collectors.joining("\n")));
+  }
+
+  private static String line(DocumentRights.Key relationship) {
+    return relationship.relation() + " " + relationship.actor();
   }
 
   /** Returns whether the warning about a document has ended. */
@@ -67,6 +83,11 @@ public record Cure(Kind kind, String subject) {
       case OPENED ->
           collection != null
               && !DocumentRights.CLOSED.equals(transaction.access().owner(collection, docId));
+      case REVOKED ->
+          collection != null
+              && transaction.rights().relationships(collection, docId).entrySet().stream()
+                  .filter(it -> it.getValue().isGranted())
+                  .noneMatch(it -> subject.lines().anyMatch(line(it.getKey())::equals));
       case ERASED ->
           collection != null
               && transaction.markers().erasedAt(collection.collectionId(), docId).isPresent();

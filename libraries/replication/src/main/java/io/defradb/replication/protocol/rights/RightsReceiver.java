@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,6 +32,9 @@ import org.slf4j.Logger;
 record RightsReceiver(RightsContext context, Warnings warnings) {
   private static final Logger LOG = Loggers.get("net");
   private static final int ENTRIES_PER_TRANSACTION = 128;
+
+  /** The number of relationships that the warning about one document follows. */
+  private static final int REPORTED_MAX = 16;
 
   /** Size beyond which only authorities and local users can enlarge the rights of a document. */
   private static final int GROWN_BYTES_MAX = RightsPage.RIGHTS_BYTES_MAX / 4;
@@ -47,10 +51,12 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
     PUBLIC_HERE,
     /** The rights would open a protected field that the peer may not update. */
     OPENS_FIELD,
-    TOO_LARGE
+    TOO_LARGE,
+    /** A peer that may only read knows of revocations that this node lacks. */
+    REVOKED_ELSEWHERE
   }
 
-  private record Result(String collection, Outcome outcome) {}
+  private record Result(String collection, Outcome outcome, Cure cure) {}
 
   /** Stores the rights that this node has requested for named documents. */
   void receive(PeerId peer, List<RightsEntry> entries) {
@@ -86,9 +92,7 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
                   .ifPresentOrElse(
                       found -> {
                         if (areRequested || !isForOtherCopies(transaction, found, entry)) {
-                          results.put(
-                              entry.docId(),
-                              new Result(found.name(), store(transaction, peer, found, entry)));
+                          results.put(entry.docId(), store(transaction, peer, found, entry));
                         }
                       },
                       () -> isComplete.set(false));
@@ -114,13 +118,18 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
         && transaction.commits().tip(collection, entry.docId()).isEmpty();
   }
 
-  private Outcome store(
+  private Result store(
       Transaction transaction, PeerId peer, CollectionVersion collection, RightsEntry entry) {
     Outcome outcome = apply(transaction, peer, collection, entry);
     if (outcome == Outcome.DEFERRED) {
       Deferred.ofRights(peer, entry).put(transaction.local(), context.clock().instant());
     }
-    return outcome;
+    return new Result(
+        collection.name(),
+        outcome,
+        outcome == Outcome.REVOKED_ELSEWHERE
+            ? Cure.revoked(lackedRevocations(known(transaction, collection, entry.docId()), entry))
+            : Cure.NONE);
   }
 
   private static void log(PeerId peer, Outcome outcome, DocId docId) {
@@ -139,7 +148,7 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
           result.outcome == Outcome.DEFERRED
               ? Warnings.Lifetime.PASSING
               : Warnings.Lifetime.LASTING,
-          Cure.NONE);
+          result.cure);
     }
   }
 
@@ -165,6 +174,9 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
       case OPENS_FIELD ->
           "Ignored rights that open a protected field: the peer lacks its permission";
       case TOO_LARGE -> "Ignored the rights of a document: too many relationships";
+      case REVOKED_ELSEWHERE ->
+          "A relationship is revoked on a device that may not change it, and still holds on this"
+              + " hub, as after a restore. Repeat the revocation at a hub";
       default -> "Postponed the rights of a document: it is outside the peer's flows";
     };
   }
@@ -205,8 +217,10 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
     DocumentRights known = known(transaction, collection, docId);
     boolean isConfirmed = ownership != null && ownership.isConfirmed();
     if (!rights.areAccepted()) {
-      revoke(transaction, collection, entry, rights, known, isConfirmed);
-      return Outcome.DONE;
+      DocumentRights kept = revoke(transaction, collection, entry, rights, known, isConfirmed);
+      return !lackedRevocations(kept, entry).isEmpty() && rights.mayKnowRevocations(docId)
+          ? Outcome.REVOKED_ELSEWHERE
+          : Outcome.DONE;
     }
     boolean isOtherOwner = known != null && !known.owner().equals(sent.owner());
 
@@ -249,6 +263,24 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
       return rights.areDeferred() ? Outcome.DEFERRED : Outcome.UNTRUSTED;
     }
     return rights.store(docId, known, merged, isConfirmed) ? Outcome.DONE : Outcome.OPENS_FIELD;
+  }
+
+  /** Returns the first granted relationships that the revocations of an entry would end. */
+  private static List<DocumentRights.Key> lackedRevocations(
+      @Nullable DocumentRights known, RightsEntry entry) {
+    if (known == null || !known.owner().equals(entry.rights().owner())) {
+      return List.of();
+    }
+    Set<DocumentRights.Key> revoked = known.withoutGrants().relationships().keySet();
+    return known
+        .merge(entry.rights().withoutGrants())
+        .withoutGrants()
+        .relationships()
+        .keySet()
+        .stream()
+        .filter(key -> known.relationships().containsKey(key) && !revoked.contains(key))
+        .limit(REPORTED_MAX)
+        .toList();
   }
 
   /** Applies only the revocations of an entry, if the peer may revoke, and returns the result. */
