@@ -729,6 +729,49 @@ class FleetRetentionTest {
     assertThat(names(device)).hasSize(1);
   }
 
+  @Test
+  void givenACutDocumentOfFormerLabels_whenAnOldCommitIsRepeated_thenItIsNotMergedAgain() {
+    String yaml =
+        """
+        name: plants
+        hubs: [{name: hub-a}]
+        schema: "type Reading { name: String note: String }"
+        flows: [{collection: Reading, direction: both, filter: 'name = ${label.book}'}]
+        retention: [{collection: Reading, keepHistory: 1}]
+        """;
+    var fleet = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of("book", "manual"));
+    DocId docId = create(device, "manual");
+    device.replica().update(READING, docId, "{\"note\":\"first\"}");
+    device.replica().update(READING, docId, "{\"note\":\"second\"}");
+    Cid head =
+        device
+            .replica()
+            .database()
+            .read(it -> it.commits().compositeHeads(docId))
+            .orElseThrow()
+            .get(0);
+    var old = device.pushLog(head, READING);
+    fleet.run(Duration.ofSeconds(10));
+    for (int i = 0; i < 6; i++) {
+      fleet.hub.replica().update(READING, docId, "{\"note\":\"" + i + "\"}");
+    }
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(device.replica().log(0)).noneMatch(entry -> head.equals(entry.cid()));
+    fleet
+        .hub
+        .fleet()
+        .change(
+            new MemberChange("pump", "", Map.of("book", "other"), Set.of()), Confirmation.GIVEN);
+    fleet.run(Duration.ofSeconds(3));
+    long before = device.replica().database().read(it -> it.log().newestSeq());
+
+    fleet.hub.repeat(old, device.id());
+    fleet.run(Duration.ofSeconds(10));
+
+    assertThat(device.replica().log(before)).isEmpty();
+  }
+
   private static boolean isFound(SimulatedMember node, DocId docId) {
     try (Transaction transaction = node.replica().database().begin(true)) {
       return new JsonDocuments(

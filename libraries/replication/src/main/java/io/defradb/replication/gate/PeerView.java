@@ -307,6 +307,17 @@ public abstract sealed class PeerView permits OpenView, FleetView {
         && (entry.signer() != null || wasReadable(collection, entry));
   }
 
+  /**
+   * Returns whether the peer may learn which blocks lie below a commit that it names. A member
+   * keeps the cut documents of its earlier filters, and must still recognize their old commits.
+   */
+  public boolean mayKnowAncestors(CollectionVersion collection, LogEntry entry) {
+    return mayKnow(collection, entry)
+        || (mayConfirm(collection, entry)
+            && wasReadable(collection, entry)
+            && passesPolicy(collection, entry.docId()));
+  }
+
   /** Returns whether a member may have received a commit under an earlier filter. */
   private boolean wasReadable(CollectionVersion collection, LogEntry entry) {
     DocId docId = entry.docId();

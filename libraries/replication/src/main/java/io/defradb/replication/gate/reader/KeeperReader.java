@@ -176,7 +176,10 @@ public final class KeeperReader {
         .read(
             view -> {
               CollectionVersion collection = require(view, collectionId);
-              return heads.stream().allMatch(head -> known(view, collection, head).isPresent());
+              return heads.stream()
+                  .map(view.transaction().commits()::entry)
+                  .allMatch(
+                      head -> head.filter(it -> view.mayKnowAncestors(collection, it)).isPresent());
             })
         .thenCompose(
             isKnown ->
