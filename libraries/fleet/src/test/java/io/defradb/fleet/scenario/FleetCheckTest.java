@@ -738,4 +738,32 @@ class FleetCheckTest {
     assertEqual(check());
     assertThat(bytesOfCheck(north)).isLessThan(2_500);
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenATypeThatFlowsDown_whenTheDevicesOwnChangeHidesTheHubs_thenTheCheckSaysSo(
+      boolean isDeleted) {
+    start("down", "");
+    SimulatedMember panel = join("panel", "north");
+    DocId docId = write(hub, "north", 1).get(0);
+    settle();
+    if (isDeleted) {
+      panel.replica().delete(NOTE, docId);
+    } else {
+      panel.replica().update(NOTE, docId, "{\"name\":\"first\"}");
+      panel.replica().update(NOTE, docId, "{\"name\":\"second\"}");
+    }
+    settle();
+    assertThat(check().result()).isEqualTo(FleetCheck.Result.EQUAL);
+
+    hub.replica().update(NOTE, docId, "{\"name\":\"of the hub\"}");
+    settle();
+    assertThat(report(repair(), "panel").findings())
+        .singleElement()
+        .matches(it -> it.kind() == CheckReport.Kind.UNAPPLIED && it.docId().equals(docId.text()));
+
+    lose(panel);
+    assertThat(repair().result()).isEqualTo(FleetCheck.Result.EQUAL);
+    assertThat(panel.replica().state()).isEqualTo(hub.replica().state());
+  }
 }

@@ -294,6 +294,9 @@ final class CollectionCheck {
           new Verdict.Receiver(copy.presence(), copy.holding(theirs.heads()), unmarkedSeconds);
       Verdict verdict =
           Verdict.of(own.get(i), theirs, response.unmarkedSeconds(), self, used.contains(docId));
+      if (verdict.gravest() == null && own.get(i).isReceived() && !own.get(i).isComplete()) {
+        verdict = withHiddenChanges(snapshot, verdict);
+      }
       if (verdict.gravest() != null) {
         verdicts.add(
             response.isSoleKeeper()
@@ -303,6 +306,23 @@ final class CollectionCheck {
       }
     }
     return verdicts;
+  }
+
+  /** Adds the changes of the peer that have lost against commits which this node never sends. */
+  private Verdict withHiddenChanges(Transaction snapshot, Verdict equal) {
+    boolean isHidden =
+        new UnappliedChanges(snapshot, collection, false)
+            .areHiddenByOwn(equal.docId(), equal.own().named().heads(), peer);
+    return isHidden
+        ? new Verdict(
+            equal.own(),
+            equal.theirs(),
+            null,
+            new Verdict.Lack(
+                CheckReport.Kind.UNAPPLIED,
+                "a change or deletion that this device has made outside its flows hides it. Truncate"
+                    + " the collection on the device, or add a flow up"))
+        : equal;
   }
 
   /** Transfers what is missing if the mode says so, and returns the verdicts that remain. */

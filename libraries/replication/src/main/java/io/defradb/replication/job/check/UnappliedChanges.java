@@ -1,13 +1,17 @@
 package io.defradb.replication.job.check;
 
+import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.CheckReport.Finding;
 import io.defradb.replication.CheckReport.Kind;
 import io.defradb.replication.CheckReport.Side;
 import io.defradb.replication.Problem;
+import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.problem.CommitProblems;
 import io.defradb.replication.gate.problem.MissingFieldKeys;
 import io.defradb.schema.CollectionVersion;
@@ -61,6 +65,23 @@ record UnappliedChanges(Transaction transaction, CollectionVersion collection, b
           return all.size() < DOCUMENTS_MAX;
         });
     return all;
+  }
+
+  /**
+   * Returns whether a received head has lost against an own commit that the peer will not get.
+   *
+   * @param shared the heads that the peer has
+   */
+  boolean areHiddenByOwn(DocId docId, List<Cid> shared, PeerId peer) {
+    var problems = new CommitProblems(transaction, collection);
+    CommitReader commits = transaction.commits();
+    return shared.stream()
+        .filter(head -> commits.entry(head).filter(it -> !OwnCommits.isOwn(it)).isPresent())
+        .flatMap(head -> problems.of(docId, head, peer).stream())
+        .filter(it -> it.cause() == Cause.LOST_WRITE || it.cause() == Cause.DELETED_DOCUMENT)
+        .filter(it -> !it.commit().isEmpty())
+        .flatMap(it -> commits.entry(Cid.fromText(it.commit())).stream())
+        .anyMatch(winner -> OwnCommits.isOwn(winner) && !shared.contains(winner.cid()));
   }
 
   private void add(Map<String, Finding> all, Problem problem, Side side) {
