@@ -100,6 +100,11 @@ public enum Reason {
       "This device has received changes that its hub lacks, and only a writer can return them,"
           + " because they are unsigned, cut, protected or outside their author's filter. Start their"
           + " author or another hub, let this device's role write the documents, or truncate the collection here."),
+  MISSED_MOVE(
+      State.WITHHELD,
+      "The documents have left this device's filter by concurrent changes that its hub cannot send,"
+          + " so the device shows an older state. Truncate the collection on the device, and run"
+          + " `defradb fleet check --repair`."),
   REVOKED(
       State.WITHHELD,
       "This member was revoked, so no hub of its fleet accepts its changes. Export the documents"

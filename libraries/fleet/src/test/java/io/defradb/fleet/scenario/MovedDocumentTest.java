@@ -6,6 +6,8 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
+import io.defradb.fleet.FleetCheck;
+import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -51,6 +53,45 @@ class MovedDocumentTest {
   private void separate(SimulatedMember device) {
     fleet.network.part("hub-a", device.name());
     fleet.network.cut("hub-a", device.name());
+  }
+
+  @Test
+  void givenTwoFieldsOfAFilterThatChangeAtTwoHubs_whenTheDeviceSwitches_thenItReportsItsCopy() {
+    String yaml =
+        """
+        name: plants
+        hubs: [{name: hub-a}, {name: hub-b}]
+        schema: "type Task { site: String text: String }"
+        flows: [{collection: Task, direction: both, filter: "site = ${label.site} and text = open"}]
+        """;
+    var hubs = new SimulatedFleet(1, yaml, true);
+    SimulatedMember other = hubs.joinHub("hub-b");
+    SimulatedMember device = hubs.join("pump", "", Map.of("site", "north"));
+    DocId docId = hubs.hub.replica().create("Task", "{\"site\":\"north\"}", EncryptionChoice.NONE);
+    hubs.run(Duration.ofSeconds(40));
+    other.kill();
+    hubs.hub.replica().update("Task", docId, "{\"text\":\"open\"}");
+    hubs.await("the device has it", () -> !device.replica().state().get("Task").isEmpty());
+    device.kill();
+    hubs.network.part("hub-a", "hub-b");
+    other.start();
+    other.replica().update("Task", docId, "{\"site\":\"south\"}");
+    hubs.network.join("hub-a", "hub-b");
+    hubs.await("the hubs agree", () -> other.replica().state().equals(hubs.hub.replica().state()));
+    hubs.hub.kill();
+
+    device.start();
+    hubs.awaitState(other, "pump", MemberStatus.State.FAILING);
+    hubs.await("the account has it", () -> !device.replication().account().entries().isEmpty());
+    assertThat(device.replication().account().entries())
+        .singleElement()
+        .matches(it -> it.reason().equals("missed_move") && it.samples().contains(docId.text()));
+
+    device.retention().truncate("Task", Principal.NODE, true);
+    var repair = device.fleet().check(FleetCheck.Request.ALL.repairing()).toCompletableFuture();
+    hubs.await("the repair has ended", repair::isDone);
+    assertThat(repair.join().result()).isEqualTo(FleetCheck.Result.EQUAL);
+    hubs.awaitState(other, "pump", MemberStatus.State.OK);
   }
 
   @Test

@@ -60,6 +60,13 @@ public record Inquiry(String filter, @Nullable Bytes position, List<ChainHeads> 
     /** The peer has the named heads, and shows no others. */
     public static final State EQUAL = hidden(Copy.Holding.ALL, Copy.Presence.STORED);
 
+    /**
+     * The peer has the named heads, which match the node's filter. Its own copy does not, and it
+     * cannot show the commits that have moved the document out.
+     */
+    public static final State MOVED_OUT =
+        new State(Copy.Holding.ALL, Copy.Presence.STORED, List.of(), false, false, false, 1);
+
     public State {
       heads = List.copyOf(heads);
     }

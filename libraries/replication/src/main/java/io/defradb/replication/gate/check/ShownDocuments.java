@@ -122,7 +122,7 @@ final class ShownDocuments {
     if (holding == Holding.ALL
         && !named.heads().isEmpty()
         && (heads.isEmpty() || new ChainHeads(docId, heads).equals(named))) {
-      return State.EQUAL;
+      return heads.isEmpty() && hasMovedOut(named, copy) ? State.MOVED_OUT : State.EQUAL;
     }
     if (heads.isEmpty()) {
       boolean isForgotten =
@@ -135,6 +135,21 @@ final class ShownDocuments {
             && !copy.hasOnlyHeads(view::hasDelivered);
     return new State(
         holding, copy.presence(), heads, isSelected(docId), isUnderway, copy.isInKafka(), age);
+  }
+
+  /**
+   * Returns whether a version that the peer names matches its filter, although no state of this
+   * node's copy has. Concurrent changes can reach another hub in an order in which the copy does.
+   */
+  private boolean hasMovedOut(ChainHeads named, Copy copy) {
+    DocId docId = named.docId();
+    return copy.presence() == Presence.STORED
+        && !named.isCollection()
+        && !named.heads().containsAll(copy.heads())
+        && !wanted.contains(docId)
+        && !sent.contains(docId)
+        && listing.isVisible().test(docId)
+        && named.heads().stream().anyMatch(head -> sent.containsVersion(docId, head));
   }
 
   private List<Cid> shownHeads(DocId docId, Copy copy) {

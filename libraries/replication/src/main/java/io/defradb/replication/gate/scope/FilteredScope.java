@@ -1,6 +1,7 @@
 package io.defradb.replication.gate.scope;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.CommitReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
@@ -26,7 +27,7 @@ record FilteredScope(
     DocumentFilter.Test test,
     Departures departures)
     implements Scope {
-  /** Maximum number of commits above the shared ones that are traversed. */
+  /** Maximum number of commits that are traversed for one document. */
   private static final int COMMITS_MAX = 1_000;
 
   @Override
@@ -37,6 +38,18 @@ record FilteredScope(
   @Override
   public boolean contains(DocId docId) {
     return find(docId).filter(this::matches).isPresent();
+  }
+
+  @Override
+  public boolean containsVersion(DocId docId, Cid commit) {
+    CommitReader commits = transaction.commits();
+    return !commits.isCut(docId)
+        && commits
+            .entry(commit)
+            .filter(it -> docId.equals(it.docId()) && it.height() <= COMMITS_MAX)
+            .isPresent()
+        && transaction.documents(Principal.NODE).asOf(collection, commit, false, any -> {}).stream()
+            .anyMatch(this::matches);
   }
 
   @Override

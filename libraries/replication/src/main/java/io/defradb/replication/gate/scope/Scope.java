@@ -26,6 +26,12 @@ public interface Scope {
   boolean contains(DocId docId);
 
   /**
+   * Returns whether a document matched as of one of its commits. It returns false if the history is
+   * cut or too long to show that.
+   */
+  boolean containsVersion(DocId docId, Cid commit);
+
+  /**
    * Returns the log position up to which a document's commits are shared: {@link Long#MAX_VALUE}
    * for all, and 0 for none.
    */

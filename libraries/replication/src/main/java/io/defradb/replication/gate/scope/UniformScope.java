@@ -23,6 +23,11 @@ record UniformScope(boolean isShared) implements Scope {
   }
 
   @Override
+  public boolean containsVersion(DocId docId, Cid commit) {
+    return isShared;
+  }
+
+  @Override
   public long lastSharedSeq(DocId docId) {
     return isShared ? Long.MAX_VALUE : 0;
   }

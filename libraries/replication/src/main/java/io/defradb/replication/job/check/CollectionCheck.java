@@ -1,10 +1,7 @@
 package io.defradb.replication.job.check;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.ConflictRetry;
-import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
@@ -67,10 +64,8 @@ final class CollectionCheck {
   /** The documents that the peer has listed in its last response. */
   private Set<DocId> listedByPeer = Set.of();
 
-  /** The first of the received documents that the hub lacks, and their number. */
-  private final List<DocId> unreturned = new ArrayList<>();
-
-  private long unreturnedCount;
+  private final ReportedDocuments unreturned = new ReportedDocuments(Reason.RETURN_REJECTED);
+  private final ReportedDocuments outdated = new ReportedDocuments(Reason.MISSED_MOVE);
   private long documents;
   private long named;
   private boolean hasNewLoss;
@@ -125,7 +120,7 @@ final class CollectionCheck {
 
   /** Returns whether the hub lacks changes that this device has received, and does not send. */
   boolean hasUnreturned() {
-    return unreturnedCount > 0;
+    return !unreturned.isEmpty();
   }
 
   /** Runs the check. It fails like a {@link CheckClient}. */
@@ -349,11 +344,11 @@ final class CollectionCheck {
     Verdict.Lack lack = Objects.requireNonNull(verdict.gravest());
     Finding finding = verdict.describe(lack);
     hasNewLoss |= verdict.isLostThere() && !verdict.own().isKnownLost();
-    if (verdict.isUnsent()
-        && verdict.there() != null
-        && verdict.there().kind().isDifference()
-        && ++unreturnedCount <= AccountStore.NAMED_MAX) {
+    if (verdict.isUnsent() && verdict.there() != null && verdict.there().kind().isDifference()) {
       unreturned.add(verdict.docId());
+    }
+    if (verdict.hasMissedMove()) {
+      outdated.add(verdict.docId());
     }
     Finding notShown = unapplied.remove(finding.docId());
     tally.add(notShown == null ? finding : UnappliedChanges.withHeads(notShown, finding.there()));
@@ -373,22 +368,14 @@ final class CollectionCheck {
     if (hasNewLoss) {
       context.auditKeepers().run();
     }
-    if (mode == Mode.HEAL || mode == Mode.REPAIR || (mode == Mode.COUNT && !hasUnreturned())) {
-      recordUnreturned();
+    for (ReportedDocuments found : List.of(unreturned, outdated)) {
+      if (expected.isFlow()
+          && (mode == Mode.HEAL
+              || mode == Mode.REPAIR
+              || (mode == Mode.COUNT && found.isEmpty()))) {
+        found.store(context.gate().database(), collection);
+      }
     }
     return tally.report(collection.name(), documents);
-  }
-
-  /** No replicator sends these documents, so only a check can put them into the account. */
-  private void recordUnreturned() {
-    Database database = context.gate().database();
-    if (expected.isFlow()
-        && (hasUnreturned() || database.read(it -> PeerChecks.hasUnreturned(it, collection)))) {
-      ConflictRetry.OWN.commit(
-          database,
-          transaction ->
-              new AccountStore(transaction)
-                  .replace(Reason.RETURN_REJECTED, collection.name(), unreturnedCount, unreturned));
-    }
   }
 }

@@ -1,7 +1,6 @@
 package io.defradb.replication.job.check;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
@@ -57,9 +56,7 @@ public final class PeerChecks {
    * Returns whether the last check has found received documents that the hub does not take back.
    */
   static boolean hasUnreturned(Transaction transaction, CollectionVersion collection) {
-    return !new AccountStore(transaction)
-        .named(Reason.RETURN_REJECTED, collection.name())
-        .isEmpty();
+    return ReportedDocuments.areStored(Reason.RETURN_REJECTED, transaction, collection);
   }
 
   /**

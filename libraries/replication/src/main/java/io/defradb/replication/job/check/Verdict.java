@@ -1,5 +1,6 @@
 package io.defradb.replication.job.check;
 
+import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.ChangeAge;
@@ -55,6 +56,9 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
       Own own, Inquiry.State theirs, long theirUnmarkedSeconds, Receiver self, boolean isUsed) {
     if (theirs.presence() == Presence.ERASED || self.presence == Presence.ERASED) {
       return ofErasure(own, theirs, self);
+    }
+    if (own.isReceived() && theirs.equals(Inquiry.State.MOVED_OUT)) {
+      return new Verdict(own, theirs, null, new Lack(Kind.DIFFERENT, Reason.MISSED_MOVE.remedy()));
     }
     // A node that has all commits of the other, and further ones, is ahead of it.
     Holding theirHolding =
@@ -172,7 +176,14 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
 
   /** Returns whether this node lacks commits that the peer can send. */
   boolean canFetch() {
-    return isRepairable(here, own.presence()) && theirs.presence() == Presence.STORED;
+    return isRepairable(here, own.presence())
+        && theirs.presence() == Presence.STORED
+        && !hasMissedMove();
+  }
+
+  /** Returns whether this node shows a document in its filter that has left it at the peer. */
+  boolean hasMissedMove() {
+    return own.isReceived() && theirs.equals(Inquiry.State.MOVED_OUT);
   }
 
   /** A merge finds out whether commits belong to a cut history, so these are transferred, too. */
