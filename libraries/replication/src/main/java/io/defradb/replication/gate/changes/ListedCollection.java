@@ -26,6 +26,10 @@ final class ListedCollection {
   private final Scope scope;
   private final Predicate<DocId> isVisible;
   private final Predicate<DocId> mayKnowRemoved;
+
+  /** A peer that creates a key again did not have the document when its move was listed. */
+  private final Predicate<LogEntry> isOfPeer;
+
   private final List<Scope> filters;
   private final Map<DocId, ChainHeads> matching = new LinkedHashMap<>();
   private final Map<DocId, ChainHeads> others = new LinkedHashMap<>();
@@ -39,6 +43,7 @@ final class ListedCollection {
     this.scope = view.scope(collection.collectionId());
     this.isVisible = listing.isVisible().and(listing.isListed());
     this.mayKnowRemoved = docId -> view.mayKnowRemoved(collection, docId);
+    this.isOfPeer = view::hasDelivered;
     this.filters = filters;
   }
 
@@ -80,7 +85,8 @@ final class ListedCollection {
         && isVisible.test(docId)) {
       if (matches(docId)) {
         add(matching, docId, heads(docId), budget);
-      } else if (concernsFormerMatch(entry) && entry.seq() <= scope.lastSharedSeq(docId)) {
+      } else if (concernsFormerMatch(entry)
+          && (isOfPeer.test(entry) || entry.seq() <= scope.lastSharedSeq(docId))) {
         add(others, docId, heads(docId), budget);
       }
     }
