@@ -95,6 +95,28 @@ class MovedDocumentTest {
   }
 
   @Test
+  void givenAMoveThatADeviceHasSkipped_whenItCreatesTheKeyAgain_thenItReceivesTheMove() {
+    String yaml = YAML.replace("text:", "name: String @key text:").replaceAll("retention.*", "");
+    var keyed = new SimulatedFleet(1, yaml, true);
+    SimulatedMember device = keyed.join("pump", "", Map.of("site", "north"));
+    keyed.run(Duration.ofSeconds(40));
+    String json = "{\"name\":\"p\",\"site\":\"north\"}";
+    DocId docId = device.replica().create("Task", json, EncryptionChoice.NONE);
+    keyed.run(Duration.ofSeconds(40));
+    device.retention().truncate("Task", Principal.NODE, true);
+    keyed.hub.replica().update("Task", docId, "{\"site\":\"south\"}");
+    keyed.run(Duration.ofSeconds(40));
+    assertThat(device.replica().state().get("Task")).isNullOrEmpty();
+
+    device.replica().create("Task", json.replace("}", ",\"text\":\"new\"}"), EncryptionChoice.NONE);
+    keyed.run(Duration.ofSeconds(40));
+
+    assertThat(device.replica().state().get("Task"))
+        .singleElement()
+        .matches(it -> it.get("site").asText().equals("south"));
+  }
+
+  @Test
   void givenAnUnsentMove_whenAnotherBranchLacksACommit_thenTheMoveArrives() {
     settle();
     separate(north);
