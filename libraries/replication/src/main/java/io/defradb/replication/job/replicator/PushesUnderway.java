@@ -19,6 +19,10 @@ public final class PushesUnderway implements Transit {
   private final CollectionVersion collection;
   private final PushProgress progress;
   private final boolean isStarting;
+
+  /** The replicators that have a flow's collection while the peer has none, as after a failover. */
+  private final List<PushesUnderway> others;
+
   private @Nullable Boolean isFailing;
 
   /**
@@ -35,6 +39,17 @@ public final class PushesUnderway implements Transit {
     this.isStarting =
         !flowFilter.isEmpty()
             && !flowFilter.equals(progress.filters().get(collection.collectionId()));
+    this.others =
+        isStarting && !hasCollection()
+            ? PushProgress.peers(transaction).stream()
+                .map(other -> new PushesUnderway(transaction, other, collection, ""))
+                .filter(PushesUnderway::hasCollection)
+                .toList()
+            : List.of();
+  }
+
+  private boolean hasCollection() {
+    return progress.filters().containsKey(collection.collectionId());
   }
 
   @Override
@@ -49,9 +64,10 @@ public final class PushesUnderway implements Transit {
       return isFailing() ? Stage.STUCK : Stage.UNDERWAY;
     }
     if (isStarting) {
-      return Stage.UNDERWAY;
+      boolean isStuck = others.stream().anyMatch(other -> other.of(docId, seq) == Stage.STUCK);
+      return isStuck ? Stage.STUCK : Stage.UNDERWAY;
     }
-    if (!progress.filters().containsKey(id)) {
+    if (!hasCollection()) {
       return Stage.DONE;
     }
     String last = progress.backfill(id);
