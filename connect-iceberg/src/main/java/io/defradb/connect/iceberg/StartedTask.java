@@ -15,28 +15,38 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Distributes the records of a task among its topics, and decides when they commit. All work is
  * done in the task's thread, in slices that end long before the consumer must poll again.
  */
 final class StartedTask {
+  private static final Logger LOG = LoggerFactory.getLogger(StartedTask.class);
   private static final Duration SLICE = Duration.ofSeconds(30);
   private static final long POLL_MILLIS = 250;
+
+  /** After a table has failed, the others continue until no record has come for this time. */
+  private static final Duration QUIET = Duration.ofSeconds(2);
 
   private final IcebergSettings settings;
   private final SinkTaskContext context;
   private final IcebergMetrics metrics;
   private final LazyCatalog catalog;
   private final KeyCache cache;
-  private final GapCheck gaps;
+  private final Broker broker;
   private final Map<String, TopicSink> topics = new HashMap<>();
 
   /** The assigned partitions whose offsets are still to be read from their tables. */
@@ -48,13 +58,22 @@ final class StartedTask {
   /** Whether the last delivery was rejected, so that Connect repeats it. */
   private boolean isRepeated;
 
+  /** The topics whose tables cannot continue. Their further records are ignored. */
+  private final Set<String> failed = new HashSet<>();
+
+  private @Nullable Failure failure;
+  private long lastRecordNanos = System.nanoTime();
+
+  /** The first error of a table, and the {@link System#nanoTime} at which it occurred. */
+  private record Failure(ConnectException cause, long nanos) {}
+
   StartedTask(IcebergSettings settings, SinkTaskContext context, IcebergMetrics metrics) {
     this.settings = settings;
     this.context = context;
     this.metrics = metrics;
     this.catalog = new LazyCatalog(settings.catalogName(), settings.catalogProperties());
     this.cache = new KeyCache(settings.keyCacheBytes());
-    this.gaps = new GapCheck(settings, metrics::countRetry);
+    this.broker = new Broker(settings.brokerAccess());
     context.timeout(POLL_MILLIS);
   }
 
@@ -71,39 +90,101 @@ final class StartedTask {
     long end = System.nanoTime() + SLICE.toNanos();
     BooleanSupplier hasTime = () -> System.nanoTime() - end < 0;
     try {
+      if (isEnding()) {
+        end(hasTime);
+      }
       take(records, hasTime);
-      List<TopicSink> sinks = new ArrayList<>(topics.values());
-      sinks.sort(Comparator.comparingLong(sink -> sink.oldestNanos().orElse(Long.MAX_VALUE)));
+      List<String> names = new ArrayList<>(topics.keySet());
+      names.sort(Comparator.comparingLong(it -> sink(it).oldestNanos().orElse(Long.MAX_VALUE)));
       boolean isFull = isFull();
-      for (TopicSink sink : sinks) {
-        if ((isFull || sink.isDue()) && hasTime.getAsBoolean() && sink.commit(hasTime)) {
+      for (String topic : names) {
+        if ((isFull || sink(topic).isDue())
+            && hasTime.getAsBoolean()
+            && guard(topic, sink -> sink.commit(hasTime))) {
           context.requestCommit();
         }
       }
-      sinks.forEach(sink -> sink.maintain(hasTime));
+      names.forEach(topic -> run(topic, sink -> sink.maintain(hasTime)));
+      if (failed.containsAll(topics.keySet())) {
+        end(hasTime);
+      }
     } finally {
       showBuffer();
     }
+  }
+
+  /** Returns whether a table has failed, and the other tables have had their time. */
+  private boolean isEnding() {
+    long now = System.nanoTime();
+    return failure != null
+        && (now - failure.nanos > SLICE.toNanos()
+            || Math.min(now - failure.nanos, now - lastRecordNanos) > QUIET.toNanos());
+  }
+
+  /** Commits what all tables have collected, and fails the task if a table has failed. */
+  private void end(BooleanSupplier hasTime) {
+    Failure first = failure;
+    if (first != null) {
+      for (TopicSink sink : topics.values()) {
+        try {
+          sink.commit(hasTime);
+        } catch (ConnectException e) {
+          LOG.debug("Committing before the task fails has failed", e);
+        }
+      }
+      throw first.cause;
+    }
+  }
+
+  /** Does work on a table that has not failed, and keeps its error for later. */
+  private boolean guard(String topic, Predicate<TopicSink> work) {
+    try {
+      return !failed.contains(topic) && work.test(sink(topic));
+    } catch (ConnectException e) {
+      failed.add(topic);
+      if (failure == null) {
+        failure = new Failure(e, System.nanoTime());
+      } else {
+        LOG.error("The table of the topic {} has failed, too", topic, e);
+      }
+      return false;
+    }
+  }
+
+  private void run(String topic, Consumer<TopicSink> work) {
+    guard(
+        topic,
+        sink -> {
+          work.accept(sink);
+          return true;
+        });
+  }
+
+  private TopicSink sink(String topic) {
+    return Objects.requireNonNull(topics.get(topic));
   }
 
   /** Adds records to the batches, or throws {@link RetriableException} to receive them again. */
   private void take(Collection<SinkRecord> records, BooleanSupplier hasTime) {
     boolean wasRepeated = isRepeated;
     isRepeated = true;
-    gaps.reset();
     stale.addAll(unplaced);
     place();
+    topics.keySet().forEach(topic -> run(topic, TopicSink::beginDelivery));
     if (isFull()) {
-      topics.values().forEach(sink -> sink.commit(hasTime));
+      topics.keySet().forEach(topic -> guard(topic, sink -> sink.commit(hasTime)));
     }
     if (!records.isEmpty() && (!unplaced.isEmpty() || isFull())) {
       throw busy();
     }
     for (SinkRecord record : records) {
       var partition = new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
-      TopicSink sink = topics.get(partition.topic());
-      if (sink != null && !stale.contains(partition) && !sink.take(record, wasRepeated)) {
-        throw busy();
+      String topic = partition.topic();
+      if (topics.containsKey(topic) && !failed.contains(topic) && !stale.contains(partition)) {
+        lastRecordNanos = System.nanoTime();
+        if (!guard(topic, sink -> sink.take(record, wasRepeated)) && !failed.contains(topic)) {
+          throw busy();
+        }
       }
     }
     stale.clear();
@@ -116,10 +197,16 @@ final class StartedTask {
         .collect(Collectors.groupingBy(TopicPartition::topic))
         .forEach(
             (topic, partitions) -> {
-              Map<TopicPartition, Long> offsets =
-                  Objects.requireNonNull(topics.get(topic)).open(partitions);
-              context.offset(offsets);
-              unplaced.removeAll(offsets.keySet());
+              run(
+                  topic,
+                  sink -> {
+                    Map<TopicPartition, Long> offsets = sink.open(partitions);
+                    context.offset(offsets);
+                    unplaced.removeAll(offsets.keySet());
+                  });
+              if (failed.contains(topic)) {
+                unplaced.removeAll(partitions);
+              }
             });
   }
 
@@ -160,7 +247,7 @@ final class StartedTask {
   void stop() {
     metrics.close();
     catalog.close();
-    gaps.close();
+    broker.close();
   }
 
   private TopicSink newSink(String topic) {
@@ -169,10 +256,10 @@ final class StartedTask {
         new CurrentStateTable(
             catalog, name, topic, settings.optionsOf(name), cache, metrics.tables());
     return new TopicSink(
-        name.toString(),
+        topic,
         table,
         settings,
-        gaps,
+        broker,
         new DeadLetters(context.errantRecordReporter(), metrics),
         metrics);
   }
@@ -182,7 +269,10 @@ final class StartedTask {
   }
 
   private long bufferedBytes() {
-    return topics.values().stream().mapToLong(TopicSink::bufferedBytes).sum();
+    return topics.keySet().stream()
+        .filter(topic -> !failed.contains(topic))
+        .mapToLong(topic -> sink(topic).bufferedBytes())
+        .sum();
   }
 
   private void showBuffer() {

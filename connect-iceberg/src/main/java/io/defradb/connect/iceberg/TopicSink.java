@@ -7,6 +7,7 @@ import io.defradb.connect.iceberg.metrics.IcebergMetrics;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
 import io.defradb.connect.iceberg.table.Batch;
 import io.defradb.connect.iceberg.table.CurrentStateTable;
+import io.defradb.connect.iceberg.table.TopicEnds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,11 +27,13 @@ import org.slf4j.LoggerFactory;
 final class TopicSink {
   private static final Logger LOG = LoggerFactory.getLogger(TopicSink.class);
   private static final Duration IDLE_MAINTENANCE_INTERVAL = Duration.ofMinutes(10);
+  private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(3);
 
   private final String name;
   private final CurrentStateTable table;
   private final Duration interval;
-  private final GapCheck gaps;
+  private final TopicEnds ends;
+  private final LossCheck losses;
   private final DeadLetters deadLetters;
   private final IcebergMetrics metrics;
   private final Retries writes;
@@ -44,16 +47,17 @@ final class TopicSink {
   private long maintenanceDueNanos = System.nanoTime();
 
   TopicSink(
-      String name,
+      String topic,
       CurrentStateTable table,
       IcebergSettings settings,
-      GapCheck gaps,
+      Broker broker,
       DeadLetters deadLetters,
       IcebergMetrics metrics) {
-    this.name = name;
+    this.name = settings.tableOf(topic).toString();
     this.table = table;
     this.interval = settings.commitInterval();
-    this.gaps = gaps;
+    this.ends = broker.endsOf(topic);
+    this.losses = new LossCheck(topic, table, batch, broker, settings, metrics::countRetry);
     this.deadLetters = deadLetters;
     this.metrics = metrics;
     Runnable onFailure =
@@ -70,10 +74,14 @@ final class TopicSink {
     Map<TopicPartition, Long> starts = new HashMap<>();
     writes.attempt(
         () -> {
-          Map<Integer, Long> stored = table.offsets();
+          CurrentStateTable.Progress stored = losses.resume();
           for (TopicPartition partition : partitions) {
-            long start = stored.getOrDefault(partition.partition(), 0L);
+            long start = stored.offsets().getOrDefault(partition.partition(), 0L);
             batch.open(partition.partition(), start);
+            Long read = stored.readMillis().get(partition.partition());
+            if (read != null) {
+              batch.markRead(partition.partition(), read);
+            }
             starts.put(partition, start);
             if (start > 0) {
               resumed.add(partition.partition());
@@ -82,6 +90,15 @@ final class TopicSink {
           return true;
         });
     return starts;
+  }
+
+  /** Prepares for the next records from Connect, which may be none. */
+  void beginDelivery() {
+    losses.reset();
+    losses.watch();
+    if (!batch.isEmpty()) {
+      noteChange();
+    }
   }
 
   /**
@@ -93,9 +110,7 @@ final class TopicSink {
     if (!isNew(record, isRepeated)) {
       return true;
     }
-    var partition = new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
-    if (!gaps.check(
-        name, partition, batch.next(partition.partition()), record.originalKafkaOffset())) {
+    if (!losses.check(record)) {
       return false;
     }
     try {
@@ -117,10 +132,14 @@ final class TopicSink {
       deadLetters.report(record, e);
     }
     batch.advance(record.originalKafkaPartition(), record.originalKafkaOffset() + 1);
+    noteChange();
+    return true;
+  }
+
+  private void noteChange() {
     if (oldestNanos.isEmpty()) {
       oldestNanos = OptionalLong.of(System.nanoTime());
     }
-    return true;
   }
 
   private boolean isNew(SinkRecord record, boolean isRepeated) {
@@ -129,10 +148,7 @@ final class TopicSink {
     long expected = batch.next(partition);
     boolean isFirst = resumed.remove(partition);
     if (offset < expected && (isFirst || !isRepeated)) {
-      throw new ConnectException(
-          String.format(
-              "The table %s has %s-%d up to offset %d, but the topic continues at %d: it was created again. Drop the table",
-              name, record.originalTopic(), partition, expected, offset));
+      throw losses.wentBack(partition, expected, offset);
     }
     return offset >= expected;
   }
@@ -156,9 +172,8 @@ final class TopicSink {
    * Does the maintenance that is due. It takes at least one step, so that a backlog cannot stop it.
    */
   void maintain(BooleanSupplier hasTime) {
-    if (System.nanoTime() - maintenanceDueNanos >= 0
-        && upkeep.attempt(() -> maintainFor(hasTime))) {
-      maintenanceDueNanos = System.nanoTime() + IDLE_MAINTENANCE_INTERVAL.toNanos();
+    if (System.nanoTime() - maintenanceDueNanos >= 0) {
+      upkeep.attempt(() -> maintainFor(hasTime));
     }
   }
 
@@ -168,6 +183,8 @@ final class TopicSink {
         return false;
       }
     }
+    Duration pause = table.sweep(ends) ? SWEEP_INTERVAL : IDLE_MAINTENANCE_INTERVAL;
+    maintenanceDueNanos = System.nanoTime() + pause.toNanos();
     return true;
   }
 

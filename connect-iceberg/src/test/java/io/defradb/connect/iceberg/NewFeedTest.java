@@ -73,6 +73,44 @@ class NewFeedTest extends LakeFixture {
   }
 
   @Test
+  void givenAReplacedFeed_whenItReturns_thenTheTaskStopsUntilItReplacesTheOther() throws Exception {
+    lake.settings.put(REPLACING, "second");
+    topic.put("a", "Ann", 1);
+    lake.write(topic);
+    topic.feed = "second";
+    topic.put("b", "Bob", 1);
+    lake.write(topic);
+    topic.feed = "first";
+    topic.put("c", "Cid", 1);
+
+    assertThatThrownBy(() -> lake.write(topic)).hasMessageContaining("add first");
+    assertThat(lake.users()).containsExactly("b Bob 1");
+
+    lake.settings.put(REPLACING, "first");
+    lake.write(topic);
+    assertThat(lake.users()).containsExactly("c Cid 1");
+  }
+
+  @Test
+  void givenAReplacedFeed_whenItsSourceStillSends_thenItsEventsAreNotIgnored() throws Exception {
+    lake.settings.put(REPLACING, "second");
+    topic.put("a", "Ann", 1);
+    lake.write(topic);
+    topic.feed = "second";
+    topic.put("b", "Bob", 1);
+    topic.feed = "first";
+    topic.put("c", "Cid", 1);
+    topic.feed = "second";
+    topic.put("d", "Dan", 1);
+    lake.start().open(topic, 0).drain();
+
+    assertThatThrownBy(() -> lake.write(topic)).hasMessageContaining("defradb.groups");
+    lake.settings.put(KEEP, "true");
+    lake.write(topic);
+    assertThat(lake.users()).containsExactly("b Bob 1", "c Cid 1", "d Dan 1");
+  }
+
+  @Test
   void givenOnlyDeletedRowsOfAFormerFeed_whenANewOneBegins_thenTheTaskContinues() throws Exception {
     topic.put("a", "Ann", 1);
     lake.write(topic);

@@ -1,9 +1,13 @@
 package io.defradb.connect.iceberg;
 
+import io.defradb.connect.iceberg.table.TopicEnds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
@@ -31,6 +35,9 @@ final class TestTopic {
   long seq;
   long millis;
 
+  /** The partition of all further records, as after a change of the topic; -1 = by their keys. */
+  int fixedPartition = -1;
+
   TestTopic(String name, int partitions) {
     this.name = name;
     this.partitions = Stream.<List<SinkRecord>>generate(ArrayList::new).limit(partitions).toList();
@@ -48,6 +55,41 @@ final class TestTopic {
     return send(docId, envelope(docId, document.schema(), document));
   }
 
+  /** Sends a document that a snapshot has read at the feed's current end. */
+  SinkRecord read(String docId, String user, long changedAt) {
+    long end = seq;
+    seq = changedAt - 1;
+    SinkRecord record = put(docId, user, 1);
+    ((Struct) record.value()).put("op", "r");
+    record.headers().addLong("defradb.asOf", end);
+    seq = end;
+    return record;
+  }
+
+  /** Ends a snapshot at the feed's current end. */
+  void endSnapshot(String coverage) {
+    send("marker", null)
+        .headers()
+        .addString("defradb.snapshot.end", "feed=" + feed + " seq=" + seq + " " + coverage);
+  }
+
+  /** Describes the topic as its broker would. It has no transactions. */
+  TopicEnds ends() {
+    return new TopicEnds() {
+      @Override
+      public Map<Integer, Long> ends() {
+        return IntStream.range(0, partitions.size())
+            .boxed()
+            .collect(Collectors.toMap(it -> it, it -> (long) partitions.get(it).size()));
+      }
+
+      @Override
+      public boolean mayHaveRecords(int partition, long from, long to) {
+        return from < to;
+      }
+    };
+  }
+
   void delete(String docId) {
     send(docId, envelope(docId, USER, null));
     send(docId, null);
@@ -59,12 +101,21 @@ final class TestTopic {
   }
 
   SinkRecord send(String docId, Object value) {
-    int partition = Math.floorMod(docId.hashCode(), partitions.size());
+    int partition =
+        fixedPartition >= 0 ? fixedPartition : Math.floorMod(docId.hashCode(), partitions.size());
     List<SinkRecord> records = partitions.get(partition);
     Schema schema = value instanceof Struct struct ? struct.schema() : null;
     var record =
         new SinkRecord(
-            name, partition, null, Map.of("docID", docId), schema, value, records.size());
+            name,
+            partition,
+            null,
+            Map.of("docID", docId),
+            schema,
+            value,
+            records.size(),
+            millis,
+            TimestampType.CREATE_TIME);
     records.add(record);
     return record;
   }

@@ -98,8 +98,7 @@ class UpsertTest extends LakeFixture {
     topic.feed = "second";
     topic.seq = 0;
     topic.put("b", "Bobby", 1);
-    topic.feed = "first";
-    topic.put("b", "of a zombie source", 1);
+
     lake.start().open(topic, 0).drain();
     lake.start().open(topic, 1).drain();
 
@@ -244,6 +243,7 @@ class UpsertTest extends LakeFixture {
   @Test
   void givenACompactedTopic_whenOnlyTheTombstoneOfADeleteIsLeft_thenTheRowIsDeleted()
       throws Exception {
+    topic.millis = 100;
     topic.put("a", "Ann", 1);
     topic.put("b", "Bob", 1);
     topic.put("c", "Cid", 1);

@@ -1,13 +1,16 @@
 package io.defradb.iceberg;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.iceberg.Broker;
 import io.defradb.connect.iceberg.table.FeedRule;
+import io.defradb.connect.iceberg.table.SweepRule;
 import io.defradb.text.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -63,8 +66,8 @@ public final class IcebergCommand {
           "file:" + (Files.isDirectory(escaped) ? escaped : folder));
     }
 
-    TableFolder open(HadoopCatalog catalog, String topic, FeedRule feeds) {
-      return new TableFolder(catalog, TableIdentifier.parse(table), topic, feeds);
+    TableFolder open(HadoopCatalog catalog, String topic, FeedRule feeds, SweepRule sweeps) {
+      return new TableFolder(catalog, TableIdentifier.parse(table), topic, feeds, sweeps);
     }
 
     /** Opens the table for reading, without creating it. */
@@ -115,17 +118,35 @@ public final class IcebergCommand {
         description = "New feeds that remove the former rows, like iceberg.tables.replacing-feeds.")
     Set<String> replacingFeeds = new HashSet<>();
 
+    @Option(
+        names = "--max-sweep-percent",
+        description =
+            "Share of the rows that a complete snapshot may remove, like iceberg.tables.max-sweep-percent (default: ${DEFAULT-VALUE}).")
+    int sweepPercentMax = SweepRule.DEFAULT_PERCENT;
+
+    @Option(
+        names = "--confirmed-sweeps",
+        split = ",",
+        description = "Snapshots that may remove any share, like iceberg.tables.confirmed-sweeps.")
+    Set<String> confirmedSweeps = new HashSet<>();
+
     @Override
     public Integer call() throws IOException {
       var isWanted = new AtomicBoolean(true);
       var ended = new CountDownLatch(1);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> end(isWanted, ended), "iceberg-end"));
       try (HadoopCatalog catalog = place.catalog();
+          var broker = new Broker(Map.of("bootstrap.servers", brokers));
           var writer =
               new TableWriter(
                   TableWriter.consumer(brokers),
                   topic,
-                  place.open(catalog, topic, new FeedRule(keepsFormerFeeds, replacingFeeds)),
+                  broker.endsOf(topic),
+                  place.open(
+                      catalog,
+                      topic,
+                      new FeedRule(keepsFormerFeeds, replacingFeeds),
+                      new SweepRule(sweepPercentMax, confirmedSweeps, "")),
                   documents,
                   Duration.ofSeconds(seconds))) {
         if (isOnce) {

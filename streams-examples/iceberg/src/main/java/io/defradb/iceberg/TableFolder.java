@@ -6,8 +6,10 @@ import io.defradb.connect.iceberg.table.Batch;
 import io.defradb.connect.iceberg.table.CurrentStateTable;
 import io.defradb.connect.iceberg.table.FeedRule;
 import io.defradb.connect.iceberg.table.KeyCache;
+import io.defradb.connect.iceberg.table.SweepRule;
 import io.defradb.connect.iceberg.table.TableCounters;
 import io.defradb.connect.iceberg.table.TableOptions;
+import io.defradb.connect.iceberg.table.TopicEnds;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -24,14 +26,15 @@ final class TableFolder {
   private final Path lockFile;
 
   /** Opens the table of that name, and creates it if necessary. */
-  TableFolder(HadoopCatalog catalog, TableIdentifier name, String topic, FeedRule feeds) {
+  TableFolder(
+      HadoopCatalog catalog, TableIdentifier name, String topic, FeedRule feeds, SweepRule sweeps) {
     table =
         new CurrentStateTable(
             () -> catalog,
             name,
             topic,
             new TableOptions(
-                true, true, Partitioning.NONE, Map.of(), Integer.MAX_VALUE, true, feeds),
+                true, true, Partitioning.NONE, Map.of(), Integer.MAX_VALUE, true, feeds, sweeps),
             new KeyCache(KEY_CACHE_BYTES),
             new TableCounters());
     table.createIfMissing();
@@ -40,7 +43,7 @@ final class TableFolder {
   }
 
   Map<Integer, Long> offsets() {
-    return table.offsets();
+    return table.progress().offsets();
   }
 
   /** Adds the columns that a change needs, and throws if the table cannot store it. */
@@ -53,8 +56,8 @@ final class TableFolder {
     table.check(change);
   }
 
-  /** Commits a batch unless it is empty, and does all maintenance that is due. */
-  void commit(Batch batch) throws IOException {
+  /** Commits a batch unless it is empty, and does all maintenance and sweeps that are due. */
+  void commit(Batch batch, TopicEnds ends) throws IOException {
     try (FileChannel unused = lock()) {
       if (!batch.isEmpty()) {
         table.write(batch, () -> true);
@@ -63,6 +66,7 @@ final class TableFolder {
       while (isDue) {
         isDue = table.maintain();
       }
+      table.sweep(ends);
     }
   }
 

@@ -3,6 +3,7 @@ package io.defradb.iceberg;
 import io.defradb.connect.iceberg.event.Change;
 import io.defradb.connect.iceberg.event.ChangeEvents;
 import io.defradb.connect.iceberg.table.Batch;
+import io.defradb.connect.iceberg.table.TopicEnds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ final class TableWriter implements AutoCloseable {
 
   private final TableFolder table;
   private final String topic;
+  private final TopicEnds topicEnds;
   private final int documentsMax;
   private final Duration wait;
   private final Consumer<byte[], byte[]> consumer;
@@ -48,11 +50,13 @@ final class TableWriter implements AutoCloseable {
   TableWriter(
       Consumer<byte[], byte[]> consumer,
       String topic,
+      TopicEnds topicEnds,
       TableFolder table,
       int documentsMax,
       Duration wait) {
     this.consumer = consumer;
     this.topic = topic;
+    this.topicEnds = topicEnds;
     this.table = table;
     this.documentsMax = documentsMax;
     this.wait = wait;
@@ -105,7 +109,7 @@ final class TableWriter implements AutoCloseable {
         .assignment()
         .forEach(partition -> batch.advance(partition.partition(), consumer.position(partition)));
     int documents = batch.size();
-    table.commit(batch);
+    table.commit(batch, topicEnds);
     if (documents > 0) {
       LOG.info("{}: {} documents, up to {}", topic, documents, batch.starts());
     }
@@ -122,7 +126,9 @@ final class TableWriter implements AutoCloseable {
               record.key(),
               value.schema(),
               value.value(),
-              record.offset());
+              record.offset(),
+              record.timestamp() < 0 ? null : record.timestamp(),
+              record.timestampType());
       record
           .headers()
           .forEach(header -> converted.headers().addBytes(header.key(), header.value()));

@@ -3,6 +3,7 @@ package io.defradb.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.connect.iceberg.table.FeedRule;
+import io.defradb.connect.iceberg.table.SweepRule;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -39,7 +40,8 @@ class IcebergCommandTest {
     place.warehouse = warehouse.resolve(folder);
     place.table = "demo.users";
     try (HadoopCatalog catalog = place.catalog()) {
-      place.open(catalog, "defradb.User", new FeedRule(false, Set.of()));
+      place.open(
+          catalog, "defradb.User", new FeedRule(false, Set.of()), new SweepRule(0, Set.of(), ""));
     }
 
     assertThat(place.warehouse.resolve("demo/users/metadata")).isDirectory();
@@ -53,7 +55,8 @@ class IcebergCommandTest {
     former.warehouse = warehouse.resolve("a%20b");
     former.table = "demo.users";
     try (HadoopCatalog catalog = former.catalog()) {
-      former.open(catalog, "defradb.User", new FeedRule(false, Set.of()));
+      former.open(
+          catalog, "defradb.User", new FeedRule(false, Set.of()), new SweepRule(0, Set.of(), ""));
     }
     former.warehouse = warehouse.resolve("a b");
     assertThat(new CommandLine(new IcebergCommand()).execute(arguments(former))).isZero();

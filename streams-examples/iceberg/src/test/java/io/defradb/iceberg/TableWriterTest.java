@@ -3,7 +3,9 @@ package io.defradb.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.connect.iceberg.Broker;
 import io.defradb.connect.iceberg.table.FeedRule;
+import io.defradb.connect.iceberg.table.SweepRule;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,10 +54,14 @@ class TableWriterTest {
   @BeforeEach
   void open() {
     catalog = new HadoopCatalog(DurableFileSystem.configuration(), warehouse.toUri().toString());
-    table = new TableFolder(catalog, NAME, TOPIC, new FeedRule(false, Set.of()));
+    table =
+        new TableFolder(
+            catalog, NAME, TOPIC, new FeedRule(false, Set.of()), new SweepRule(0, Set.of(), ""));
     consumer.updatePartitions(TOPIC, List.of(new PartitionInfo(TOPIC, 0, null, null, null)));
     consumer.updateBeginningOffsets(Map.of(PARTITION, 0L));
-    writer = new TableWriter(consumer, TOPIC, table, 1_000, Duration.ofHours(1));
+    writer =
+        new TableWriter(
+            consumer, TOPIC, new Broker(Map.of()).endsOf(TOPIC), table, 1_000, Duration.ofHours(1));
   }
 
   @AfterEach

@@ -3,7 +3,7 @@ package io.defradb.connect.iceberg.event;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
-/** The effect that a Kafka record has on the row of one document. */
+/** The effect that a Kafka record has on the rows of a table. */
 public sealed interface Change {
   int partition();
 
@@ -17,6 +17,8 @@ public sealed interface Change {
    * @param feed the node's log that {@code seq} belongs to; changes if the node gets a new store
    * @param isPartial whether other feeds of the topic stay valid, as those of hubs, groups and
    *     evicting nodes do
+   * @param seq the position in the feed as of which the event shows the document
+   * @param isRead whether a snapshot has read the document
    * @param millis time at which the source connector made the event
    * @param document after the change, null = deleted
    */
@@ -27,21 +29,41 @@ public sealed interface Change {
       String feed,
       boolean isPartial,
       long seq,
+      boolean isRead,
       long millis,
       String cid,
       @Nullable Struct document)
       implements Change {
 
-    /** Returns the delete that a tombstone means. It has no feed, and counts in every feed. */
+    /** Returns the delete that a tombstone without headers means. It counts in every feed. */
     static Write tombstone(int partition, long offset, String docId) {
-      return new Write(partition, offset, docId, "", true, 0, 0, "", null);
+      return new Write(partition, offset, docId, "", true, 0, false, 0, "", null);
     }
 
+    public boolean hasFeed() {
+      return !feed.isEmpty();
+    }
+
+    /** Returns whether this is the tombstone of a delete, and not its event. */
     public boolean isTombstone() {
-      return document == null && feed.isEmpty();
+      return document == null && cid.isEmpty();
+    }
+
+    /**
+     * Returns whether another state of the document in the same feed is newer. A snapshot is newer
+     * than all events that were made before it, even if its node was copied back and counts again.
+     *
+     * @param otherMillis the other state's event was made no later than this
+     */
+    public boolean isOlderThan(long otherSeq, long otherMillis) {
+      return seq < otherSeq && !(isRead && millis > otherMillis);
     }
   }
 
   /** An erasure, after which no file may contain the document. */
   record Erasure(int partition, long offset, String docId) implements Change {}
+
+  /** The marker at the end of a repeated snapshot. No document has its DocID. */
+  record SnapshotEnd(int partition, long offset, String docId, SnapshotCoverage coverage)
+      implements Change {}
 }

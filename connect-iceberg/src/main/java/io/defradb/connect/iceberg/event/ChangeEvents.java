@@ -3,8 +3,11 @@ package io.defradb.connect.iceberg.event;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +18,7 @@ public final class ChangeEvents {
   private ChangeEvents() {}
 
   /**
-   * Returns the change of a record, or null for an ordinary tombstone whose key has no DocID.
+   * Returns the change of a record, or null for a tombstone that concerns no row.
    *
    * @throws RejectedRecordException if the record is not a change event with its schema
    */
@@ -31,7 +34,7 @@ public final class ChangeEvents {
     if (record.value() == null) { // Compaction may have removed the delete event before it.
       String key = docId(record.key());
       if (!isErasure) {
-        return key == null ? null : Change.Write.tombstone(partition, offset, key);
+        return key == null ? null : tombstone(record, key);
       }
       if (key == null) {
         throw new RejectedRecordException(
@@ -44,19 +47,63 @@ public final class ChangeEvents {
     if (isErasure) {
       return new Change.Erasure(partition, offset, docId);
     }
-    boolean isDelete = required(record.value(), "op", String.class).equals("d");
+    String op = required(record.value(), "op", String.class);
     return new Change.Write(
         partition,
         offset,
         docId,
         required(source, "feedId", String.class),
         hasHeader(record, "defradb.group") || hasHeader(record, "defradb.partial"),
-        required(source, "seq", Long.class),
+        version(record, required(source, "seq", Long.class)),
+        op.equals("r"),
         required(record.value(), "ts_ms", Long.class),
         field(source, "cid") instanceof String cid ? cid : "",
-        isDelete
+        op.equals("d")
             ? null
             : OmittedValues.mark(record, required(record.value(), "after", Struct.class)));
+  }
+
+  private static @Nullable Change tombstone(SinkRecord record, String docId) {
+    int partition = record.originalKafkaPartition();
+    long offset = record.originalKafkaOffset();
+    long millis = Objects.requireNonNullElse(record.timestamp(), 0L);
+    String end = header(record, "defradb.snapshot.end");
+    if (end != null) {
+      return new Change.SnapshotEnd(partition, offset, docId, SnapshotCoverage.parse(end, millis));
+    }
+    if (hasHeader(record, "defradb.snapshot.begin")) {
+      return null;
+    }
+    String feed = header(record, "defradb.feedId");
+    if (feed == null) {
+      return Change.Write.tombstone(partition, offset, docId);
+    }
+    long seq = version(record, number(record, "defradb.seq", 0));
+    return new Change.Write(partition, offset, docId, feed, true, seq, false, millis, "", null);
+  }
+
+  /** Returns the position as of which a record shows a document that has changed at {@code seq}. */
+  private static long version(SinkRecord record, long seq) {
+    return number(record, "defradb.asOf", seq);
+  }
+
+  private static long number(SinkRecord record, String name, long fallback) {
+    String text = header(record, name);
+    try {
+      return text == null ? fallback : Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw new RejectedRecordException("its header " + name + " is not a number");
+    }
+  }
+
+  private static @Nullable String header(SinkRecord record, String name) {
+    Header header = record.headers().lastWithName(name);
+    if (header == null || header.value() == null) {
+      return null;
+    }
+    return header.value() instanceof byte[] bytes
+        ? new String(bytes, StandardCharsets.UTF_8)
+        : header.value().toString();
   }
 
   private static boolean hasHeader(SinkRecord record, String name) {

@@ -16,6 +16,12 @@ public interface IcebergMXBean {
   /** Returns how often erased documents were removed from the history of a table. */
   long getTotalNumberOfPurges();
 
+  /** Returns how many changes were ignored, because the table had a newer state. */
+  long getTotalNumberOfStaleEvents();
+
+  /** Returns how many rows were removed, because a complete snapshot lacked them. */
+  long getTotalNumberOfSweptRows();
+
   /** Returns how often the catalog or the storage has failed. */
   long getTotalNumberOfRetries();
 

@@ -114,6 +114,16 @@ public final class IcebergMetrics implements IcebergMXBean, AutoCloseable {
   }
 
   @Override
+  public long getTotalNumberOfStaleEvents() {
+    return tables.staleEvents().get();
+  }
+
+  @Override
+  public long getTotalNumberOfSweptRows() {
+    return tables.sweptRows().get();
+  }
+
+  @Override
   public long getTotalNumberOfRetries() {
     return retries.get();
   }

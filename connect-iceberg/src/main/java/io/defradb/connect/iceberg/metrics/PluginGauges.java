@@ -39,6 +39,16 @@ final class PluginGauges {
       add(metrics, "purges-total", "Erasures completed.", task::getTotalNumberOfPurges);
       add(
           metrics,
+          "stale-events-total",
+          "Changes that were older than the table.",
+          task::getTotalNumberOfStaleEvents);
+      add(
+          metrics,
+          "swept-rows-total",
+          "Rows that complete snapshots lacked.",
+          task::getTotalNumberOfSweptRows);
+      add(
+          metrics,
           "retries-total",
           "Failures of the catalog or the storage.",
           task::getTotalNumberOfRetries);

@@ -1,5 +1,6 @@
 package io.defradb.connect.iceberg.settings;
 
+import io.defradb.connect.iceberg.table.SweepRule;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;
@@ -14,6 +15,8 @@ public final class IcebergConfigDef {
   static final String SNAPSHOTS_MAX = "iceberg.tables.max-snapshots";
   static final String KEEP_FORMER_FEEDS = "iceberg.tables.keep-former-feeds";
   static final String REPLACING_FEEDS = "iceberg.tables.replacing-feeds";
+  static final String SWEEP_PERCENT_MAX = "iceberg.tables.max-sweep-percent";
+  static final String CONFIRMED_SWEEPS = "iceberg.tables.confirmed-sweeps";
   static final String CATALOG = "iceberg.catalog";
   static final String CATALOG_TYPE = "iceberg.catalog.type";
   static final String CATALOG_URI = "iceberg.catalog.uri";
@@ -91,6 +94,20 @@ public final class IcebergConfigDef {
         null,
         Importance.LOW,
         "IDs of new feeds whose first event removes the rows of the former feed. The failure of a task names the ID.");
+    define(
+        SWEEP_PERCENT_MAX,
+        Type.INT,
+        SweepRule.DEFAULT_PERCENT,
+        ConfigDef.Range.between(0, 100),
+        Importance.LOW,
+        "Share of the rows that a complete snapshot may remove because it lacks them. Above it, the task fails and asks. 0 keeps all such rows.");
+    define(
+        CONFIRMED_SWEEPS,
+        Type.LIST,
+        "",
+        null,
+        Importance.LOW,
+        "IDs of snapshots that may remove any share of the rows. The failure of a task names the ID.");
   }
 
   private void defineCatalog() {
@@ -167,7 +184,7 @@ public final class IcebergConfigDef {
         true,
         null,
         Importance.LOW,
-        "Whether a task fails if the topic has deleted records that the table lacks, or if the broker cannot be asked; otherwise it logs a warning.");
+        "Whether a task fails if the topic may have lost records that the table lacks, or if the broker cannot be asked; otherwise it logs a warning.");
   }
 
   private void secret(String property, String meaning) {

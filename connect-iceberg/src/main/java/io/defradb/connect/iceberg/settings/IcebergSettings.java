@@ -2,6 +2,7 @@ package io.defradb.connect.iceberg.settings;
 
 import io.defradb.connect.iceberg.column.Partitioning;
 import io.defradb.connect.iceberg.table.FeedRule;
+import io.defradb.connect.iceberg.table.SweepRule;
 import io.defradb.connect.iceberg.table.TableOptions;
 import java.time.Duration;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -106,7 +108,27 @@ public final class IcebergSettings {
         false,
         new FeedRule(
             config.getBoolean(IcebergConfigDef.KEEP_FORMER_FEEDS),
-            Set.copyOf(config.getList(IcebergConfigDef.REPLACING_FEEDS))));
+            Set.copyOf(config.getList(IcebergConfigDef.REPLACING_FEEDS))),
+        new SweepRule(
+            config.getInt(IcebergConfigDef.SWEEP_PERCENT_MAX),
+            Set.copyOf(config.getList(IcebergConfigDef.CONFIRMED_SWEEPS)),
+            sweepBlockingReason()));
+  }
+
+  /** Returns why a row may be old although the snapshot has its document; empty if it cannot. */
+  private String sweepBlockingReason() {
+    if (originals.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all")) {
+      return "errors.tolerance=all can skip records";
+    }
+    if (!originals.getOrDefault("transforms", "").isBlank()) {
+      return "transforms can drop records";
+    }
+    if (!isLossFatal()) {
+      return IcebergConfigDef.FAIL_ON_LOSS + "=false can skip records";
+    }
+    return brokerAccess().containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG)
+        ? ""
+        : BrokerAccess.PREFIX + CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG + " is not set";
   }
 
   public String catalogName() {

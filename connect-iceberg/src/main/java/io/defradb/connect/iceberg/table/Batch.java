@@ -12,23 +12,30 @@ import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the changes of a topic for one commit. Of the changes of a document in one feed, it
- * keeps the one with the greatest sequence number. Not thread-safe.
+ * Collects the changes of a topic for one commit. It keeps the newest change of each document in
+ * each feed. Not thread-safe.
  */
 public final class Batch {
   private static final int CHANGE_BYTES = 700;
   private static final int VALUE_BYTES = 64;
 
+  /** The number of deletes that can wait for the creation of their table. */
+  private static final int WAITING_MAX = 20_000;
+
   private final Map<Key, Change> changes = new LinkedHashMap<>();
   private final Map<Integer, Long> starts = new HashMap<>();
   private final Map<Integer, Long> ends = new HashMap<>();
+  private final Map<Integer, Long> readMillis = new HashMap<>();
+  private final Map<String, FeedSpan> spans = new HashMap<>();
 
   /** The document of each partition whose last change was a delete event. */
   private final Map<Integer, String> deleted = new HashMap<>();
 
+  private @Nullable String topicId;
+  private boolean isForced;
   private long bytes;
 
-  /** Identifies the changes that replace each other. An erasure has no feed. */
+  /** Identifies the changes that replace each other. Only a write has a feed. */
   private record Key(String docId, @Nullable String feed) {}
 
   /** Begins a partition at the table's offset. */
@@ -41,9 +48,20 @@ public final class Batch {
   public void close(int partition) {
     starts.remove(partition);
     ends.remove(partition);
+    readMillis.remove(partition);
     deleted.remove(partition);
     changes.values().removeIf(change -> change.partition() == partition);
     bytes = changes.values().stream().mapToLong(Batch::bytes).sum();
+  }
+
+  /** Names the broker's ID of the topic that the offsets belong to. */
+  public void identify(String id) {
+    topicId = id;
+  }
+
+  /** Returns the ID of the topic; null = not known. */
+  public @Nullable String topicId() {
+    return topicId;
   }
 
   /** Returns the offset that follows the records read from an open partition. */
@@ -56,34 +74,57 @@ public final class Batch {
     ends.merge(partition, next, Math::max);
   }
 
+  /** Records that the rest of a partition has lost no tombstone that was written before a time. */
+  public void markRead(int partition, long millis) {
+    readMillis.merge(partition, millis, Math::max);
+  }
+
+  /** Returns the latest time of {@link #markRead} for each partition. */
+  public Map<Integer, Long> readMillis() {
+    return readMillis;
+  }
+
+  /** Makes the next commit take place even if no record was read. */
+  public void force() {
+    isForced = true;
+  }
+
+  boolean isForced() {
+    return isForced;
+  }
+
   public void add(Change change) {
     advance(change.partition(), change.offset() + 1);
     boolean followsItsDelete = change.docId().equals(deleted.remove(change.partition()));
-    if (change instanceof Change.Write delete && delete.document() == null) {
-      if (!delete.isTombstone()) {
-        deleted.put(delete.partition(), delete.docId());
-      } else if (followsItsDelete) {
-        return; // The event decides, because it has a feed and a sequence number.
+    if (change instanceof Change.Write write) {
+      if (write.isTombstone() && followsItsDelete) {
+        return; // The event decides, because a tombstone does not say whether its feed is partial.
+      }
+      if (write.document() == null && !write.isTombstone()) {
+        deleted.put(write.partition(), write.docId());
+      }
+      if (write.hasFeed()) {
+        spans.merge(write.feed(), FeedSpan.of(write), FeedSpan::plus);
       }
     }
     var key = new Key(change.docId(), change instanceof Change.Write write ? write.feed() : null);
     Change earlier = changes.get(key);
     if (earlier instanceof Change.Write kept
         && change instanceof Change.Write repeated
-        && repeated.seq() < kept.seq()) {
+        && repeated.isOlderThan(kept.seq(), kept.millis())) {
       return;
     }
     if (earlier != null) {
       changes.remove(key);
-      bytes -= bytes(earlier);
+      bytes = Math.max(0, bytes - bytes(earlier));
     }
     changes.put(key, change);
     bytes += bytes(change);
   }
 
-  /** Returns whether nothing was read since the last commit. */
+  /** Returns whether there is nothing to commit. */
   public boolean isEmpty() {
-    return starts.equals(ends);
+    return starts.equals(ends) && !isForced;
   }
 
   public int size() {
@@ -104,18 +145,32 @@ public final class Batch {
     return ends;
   }
 
+  Map<String, FeedSpan> spans() {
+    return spans;
+  }
+
   /** Returns the changes in the order of their records. */
   Collection<Change> changes() {
     return changes.values();
   }
 
-  void discardChanges() {
-    changes.clear();
+  /**
+   * Keeps the deletes for a later commit, because the table does not exist yet. Older events of
+   * their documents can still be in another partition. They no longer count as buffered.
+   */
+  void postpone() {
+    if (changes.size() > WAITING_MAX) {
+      changes.clear();
+    }
+    isForced = false;
     bytes = 0;
   }
 
   void markCommitted() {
-    discardChanges();
+    changes.clear();
+    spans.clear();
+    isForced = false;
+    bytes = 0;
     starts.putAll(ends);
   }
 

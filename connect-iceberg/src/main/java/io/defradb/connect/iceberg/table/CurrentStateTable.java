@@ -34,8 +34,19 @@ public final class CurrentStateTable {
   private final KeyCache cache;
   private final TableCounters counters;
   private final Maintenance maintenance;
+  private final Sweep sweep;
   private final Map<Schema, RowMapping> mappings = new HashMap<>();
   private @Nullable Commits commits;
+
+  /**
+   * Says how far a table has read its topic.
+   *
+   * @param topicId the broker's ID of the topic, null = not known
+   * @param offsets the next offset of each partition from which the table has records
+   * @param readMillis the times of {@link Batch#markRead}
+   */
+  public record Progress(
+      @Nullable String topicId, Map<Integer, Long> offsets, Map<Integer, Long> readMillis) {}
 
   public CurrentStateTable(
       Supplier<Catalog> catalog,
@@ -51,6 +62,7 @@ public final class CurrentStateTable {
     this.cache = cache;
     this.counters = counters;
     this.maintenance = new Maintenance(options, counters);
+    this.sweep = new Sweep(options, counters);
   }
 
   /** Creates the table without columns for fields, unless it exists. */
@@ -58,15 +70,23 @@ public final class CurrentStateTable {
     loadOrCreate(List.of());
   }
 
-  /** Returns the next offset of each partition from which the table has records. */
-  public Map<Integer, Long> offsets() {
+  public Progress progress() {
     Commits table = load();
     if (table == null) {
-      return Map.of();
+      return new Progress(null, Map.of(), Map.of());
     }
     TableVersion version = table.latest();
     requireTopic(version, topic);
-    return version.position().offsets();
+    Position position = version.position();
+    return new Progress(position.topicId(), position.offsets(), position.readMillis());
+  }
+
+  /** Keeps the rows, and forgets the offsets unless another writer has changed the topic's ID. */
+  public void restartTopic(@Nullable String formerId, @Nullable String id) throws IOException {
+    Commits table = load();
+    if (table != null) {
+      table.update(it -> Objects.equals(it.topicId(), formerId) ? it.inNewTopic(id) : it);
+    }
   }
 
   /** Returns whether {@link #prepareFor} has nothing to do. */
@@ -114,12 +134,12 @@ public final class CurrentStateTable {
     }
     Commits table = load();
     if (table == null) { // The batch has only deletes, and there are no rows yet.
-      batch.discardChanges();
+      batch.postpone();
       return true;
     }
-    var upsert = new Upsert(table, topic, batch, cache, options.feeds());
+    var upsert = new Upsert(table, topic, batch, cache, options.feeds(), counters);
     Upsert.Outcome outcome = upsert.step();
-    while (outcome == Upsert.Outcome.ERASING) {
+    while (outcome == Upsert.Outcome.PREPARING) {
       if (!hasTime.getAsBoolean()) {
         return false;
       }
@@ -136,6 +156,15 @@ public final class CurrentStateTable {
   public boolean maintain() throws IOException {
     Commits table = load();
     return table != null && maintenance.step(table);
+  }
+
+  /**
+   * Removes the rows that complete snapshots lack, and returns whether a sweep still waits for the
+   * records of its snapshot.
+   */
+  public boolean sweep(TopicEnds ends) throws IOException {
+    Commits table = load();
+    return table != null && sweep.run(table, ends);
   }
 
   /** Releases the table's memory. The next call loads the table from the catalog again. */

@@ -1,6 +1,8 @@
 package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.iceberg.event.Change;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -17,10 +19,42 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
     replacingFeeds = Set.copyOf(replacingFeeds);
   }
 
-  /** Returns the position with the newest feed of these changes. */
+  /** What happens to a change. */
+  enum Verdict {
+    APPLIED,
+    /** The change was made before the current feed began, which has replaced its feed. */
+    REPLACED,
+    /** The operator must say whether the documents of its feed stay. */
+    UNDECIDED
+  }
+
+  /**
+   * Returns the position with the newest feed of these changes. The newer feed is the one whose
+   * events were made later, not read later, because partitions are read in any order.
+   */
   Position advance(Position before, List<Change.Write> changes) {
-    Position next = before.withFeedOf(changes);
-    return replacingFeeds.contains(next.feed()) ? next : next.withPastFeeds(before.pastFeeds());
+    String current = before.feed();
+    Set<String> past = new HashSet<>(before.pastFeeds());
+    long since = before.feedSince();
+    long latest = before.feedMillis();
+    for (Change.Write change :
+        changes.stream().sorted(Comparator.comparingLong(Change.Write::millis)).toList()) {
+      if (change.isPartial() || change.millis() < before.feedMillis()) {
+        continue;
+      }
+      if (!current.equals(change.feed())) {
+        past.add(current);
+        current = change.feed();
+        since = change.millis();
+      }
+      latest = change.millis();
+    }
+    if (!replacingFeeds.contains(current)) {
+      past.retainAll(before.pastFeeds());
+    }
+    past.remove("");
+    past.remove(current);
+    return before.withFeed(current, since, latest, past);
   }
 
   /** Returns whether the operator has decided about the rows of other feeds than the current. */
@@ -28,12 +62,19 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
     return keepsRows || replacingFeeds.contains(position.feed());
   }
 
-  /** Returns whether a change is applied to the table. */
-  boolean accepts(Position position, Change.Write change) {
-    return change.isPartial()
-        || change.feed().equals(position.feed())
-        || (keepsRows
-            && !replacingFeeds.contains(position.feed())
-            && !position.pastFeeds().contains(change.feed()));
+  Verdict judge(Position position, Change.Write change) {
+    if (change.isPartial() || change.feed().equals(position.feed())) {
+      return Verdict.APPLIED;
+    }
+    boolean isEarlier = change.millis() < position.feedSince();
+    if (isEarlier
+        && (position.pastFeeds().contains(change.feed())
+            || replacingFeeds.contains(position.feed()))) {
+      return Verdict.REPLACED;
+    }
+    if (keepsRows) {
+      return Verdict.APPLIED;
+    }
+    return isEarlier && change.document() == null ? Verdict.REPLACED : Verdict.UNDECIDED;
   }
 }

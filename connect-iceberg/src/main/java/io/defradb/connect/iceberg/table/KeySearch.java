@@ -8,6 +8,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -43,20 +44,23 @@ final class KeySearch {
 
   /** Returns the documents that were erased. */
   Set<String> in(ParquetFiles files, Position.@Nullable Erased erased) throws IOException {
-    return erased == null
+    return erased == null || erased.location().isEmpty()
         ? Set.of()
         : new HashSet<>(
-            find(erased.location(), erased.count(), () -> files.docIds(erased)).values());
+            find(erased.location(), erased.count(), () -> files.docIds(erased.location()))
+                .values());
+  }
+
+  /** Returns the documents of a list of deletes by their positions. */
+  Map<Integer, String> in(ParquetFiles files, Position.Deleted list) throws IOException {
+    return find(list.location(), list.count(), () -> files.docIds(list.location()));
   }
 
   /** Releases the cache's entries of files that a version no longer has. */
   void evictOthers(TableVersion version) throws IOException {
     Set<String> used = version.files().keySet();
-    Position.Erased erased = version.position().erased();
-    cache.retain(
-        table,
-        location ->
-            used.contains(location) || (erased != null && erased.location().equals(location)));
+    List<String> lists = version.position().files();
+    cache.retain(table, location -> used.contains(location) || lists.contains(location));
   }
 
   private Map<Integer, String> find(

@@ -17,6 +17,7 @@ final class Maintenance {
 
   private final TableOptions options;
   private final TableCounters counters;
+  private final DocumentLists lists = new DocumentLists();
   private long orphansDueNanos = System.nanoTime();
 
   Maintenance(TableOptions options, TableCounters counters) {
@@ -34,6 +35,7 @@ final class Maintenance {
       commits.update(position -> position);
       return true;
     }
+    lists.register(version);
     boolean mayDelete =
         PropertyUtil.propertyAsBoolean(
             version.table().properties(), TableProperties.GC_ENABLED, true);

@@ -90,12 +90,13 @@ final class OrphanRemoval {
     Set<String> names = new HashSet<>();
     names.add(name(version.metadata().metadataFileLocation()));
     version.metadata().previousFiles().forEach(file -> names.add(name(file.file())));
+    table.statisticsFiles().forEach(file -> names.add(name(file.path())));
     table.partitionStatisticsFiles().forEach(file -> names.add(name(file.path())));
     for (Snapshot snapshot : table.snapshots()) {
       names.add(name(snapshot.manifestListLocation()));
       Position position = Position.of(table, snapshot);
-      if (position != null && position.erased() != null) {
-        names.add(name(position.erased().location()));
+      if (position != null) {
+        position.files().forEach(location -> names.add(name(location)));
       }
       for (ManifestFile manifest : snapshot.allManifests(table.io())) {
         if (names.add(name(manifest.path()))) {

@@ -2,6 +2,7 @@ package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.iceberg.column.Columns;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.apache.iceberg.FileContent;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.PartitionSpec;
+import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.StructLike;
 import org.apache.iceberg.Table;
@@ -32,9 +34,12 @@ import org.apache.iceberg.io.DataWriter;
 import org.apache.iceberg.io.FileAppender;
 import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.parquet.Parquet;
+import org.apache.iceberg.types.Conversions;
+import org.apache.iceberg.types.Types;
+import org.apache.iceberg.util.ContentFileUtil;
 
 /**
- * Reads and writes the data files, position delete files and lists of erased documents of a table.
+ * Reads and writes the data files, position delete files and lists of documents of a table.
  * Locations contain no partition values, which would outlive an erasure as names of folders.
  */
 final class ParquetFiles {
@@ -53,13 +58,34 @@ final class ParquetFiles {
     return read(table.io().newInputFile(file), table.schema());
   }
 
+  /** Returns some columns of a data file, in the order of its rows. */
+  CloseableIterable<Record> rows(DataFile file, String... columns) {
+    return read(table.io().newInputFile(file), table.schema().select(columns));
+  }
+
+  /** Returns an upper bound of the sequence numbers in a data file. */
+  long greatestSeq(DataFile file) {
+    ByteBuffer bound =
+        file.upperBounds() == null
+            ? null
+            : file.upperBounds().get(table.schema().findField(Columns.SEQ).fieldId());
+    return bound == null
+        ? Long.MAX_VALUE
+        : Conversions.<Long>fromByteBuffer(Types.LongType.get(), bound);
+  }
+
   /** Returns the values of a string column of a data file, in the order of its rows. */
   CloseableIterable<String> column(DataFile file, String name) {
     return strings(table.io().newInputFile(file), table.schema().select(name));
   }
 
-  CloseableIterable<String> docIds(Position.Erased erased) {
-    return strings(table.io().newInputFile(erased.location()), Columns.OWN.select(Columns.DOC_ID));
+  /** Returns the rows of a list of erased or deleted documents. */
+  CloseableIterable<Record> list(String location, Schema columns) {
+    return read(table.io().newInputFile(location), columns);
+  }
+
+  CloseableIterable<String> docIds(String list) {
+    return strings(table.io().newInputFile(list), Columns.OWN.select(Columns.DOC_ID));
   }
 
   /** Returns the positions of a data file that position delete files remove. */
@@ -82,6 +108,24 @@ final class ParquetFiles {
         .newDataWriter(newFile(".parquet"), spec, spec.isUnpartitioned() ? null : partition);
   }
 
+  /** Deletes rows of a data file. One delete file replaces the earlier one, so readers open one. */
+  void delete(FileScanTask task, BitSet rows, RowDelta delta) throws IOException {
+    if (rows.isEmpty()) {
+      return;
+    }
+    BitSet earlier = deletedPositions(task);
+    rows.or(earlier);
+    if (rows.equals(earlier)) {
+      return;
+    }
+    task.deletes().stream().filter(ContentFileUtil::isFileScoped).forEach(delta::removeDeletes);
+    if (rows.cardinality() == task.file().recordCount()) {
+      delta.removeRows(task.file());
+    } else {
+      delta.addDeletes(writeDeletes(task.file(), rows));
+    }
+  }
+
   /** Writes a delete file that applies to one data file only. */
   DeleteFile writeDeletes(DataFile target, BitSet positions) throws IOException {
     PartitionSpec spec = Objects.requireNonNull(table.specs().get(target.specId()));
@@ -98,27 +142,29 @@ final class ParquetFiles {
     return writer.toDeleteFile();
   }
 
-  /**
-   * Writes the list of all erased documents. Its folder begins with an underscore, so that the
-   * orphan removal of other programs ignores it.
-   */
+  /** Writes the list of all erased documents. */
   Position.Erased writeErased(Set<String> added) throws IOException {
     String location = version.newDataLocation("_erased/", ".parquet");
     Schema schema = Columns.OWN.select(Columns.DOC_ID);
     GenericRecord row = GenericRecord.create(schema);
     Position.Erased earlier = version.position().erased();
-    try (FileAppender<Record> file =
-            Parquet.write(table.io().newOutputFile(location))
-                .schema(schema)
-                .set(TableProperties.PARQUET_ROW_GROUP_SIZE_BYTES, ROW_GROUP_BYTES)
-                .createWriterFunc(GenericParquetWriter::create)
-                .build();
+    try (FileAppender<Record> file = newList(location, schema);
         CloseableIterable<String> known =
-            earlier == null ? CloseableIterable.empty() : docIds(earlier)) {
+            earlier == null || earlier.location().isEmpty()
+                ? CloseableIterable.empty()
+                : docIds(earlier.location())) {
       known.forEach(docId -> file.add(row.copy(Columns.DOC_ID, docId)));
       added.forEach(docId -> file.add(row.copy(Columns.DOC_ID, docId)));
     }
     return new Position.Erased(location, version.position().erasedCount() + added.size());
+  }
+
+  FileAppender<Record> newList(String location, Schema columns) throws IOException {
+    return Parquet.write(table.io().newOutputFile(location))
+        .schema(columns)
+        .set(TableProperties.PARQUET_ROW_GROUP_SIZE_BYTES, ROW_GROUP_BYTES)
+        .createWriterFunc(GenericParquetWriter::create)
+        .build();
   }
 
   private GenericFileWriterFactory writers() {

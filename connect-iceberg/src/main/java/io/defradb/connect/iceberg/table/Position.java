@@ -2,61 +2,99 @@ package io.defradb.connect.iceberg.table;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.defradb.connect.iceberg.event.Change;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.iceberg.event.SnapshotCoverage;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The writers' state of a table. It is stored as JSON in the summary of each of their snapshots, so
- * it changes together with the rows. Tables of version 0.1 have only offsets and feeds.
+ * it changes together with the rows. A field that an earlier release has not written is empty.
  *
  * @param topic the table's topic, null = not known yet
+ * @param topicId the broker's ID of that topic, null = not known
  * @param offsets the next offset of each partition of the topic
+ * @param readMillis for each partition, a time before which no tombstone that the table needs and
+ *     lacks was written or compacted
  * @param feed the node's current feed, empty = none yet
+ * @param feedSince time of the event with which that feed became the current one
  * @param feedMillis time of the latest event
  * @param pastFeeds replaced feeds, whose remaining events are ignored
+ * @param spans the extent of the latest feeds in the topic
+ * @param sweeps the ended snapshots whose missing documents are still to be removed
  * @param epoch incremented before unused files are deleted; a file is committed only in the epoch
  *     in which it was begun
+ * @param deleted the files of the {@link DeletedDocuments}, the oldest first
  * @param erased the DocIDs of all erased documents, null = none
  * @param purged number of erased documents that no earlier snapshot or unused file contains
  */
 record Position(
     @Nullable String topic,
+    @Nullable String topicId,
     Map<Integer, Long> offsets,
+    Map<Integer, Long> readMillis,
     String feed,
+    long feedSince,
     long feedMillis,
     Set<String> pastFeeds,
+    Map<String, FeedSpan> spans,
+    List<SnapshotCoverage> sweeps,
     long epoch,
+    List<Deleted> deleted,
     @Nullable Erased erased,
     long purged) {
-  static final Position START = new Position(null, Map.of(), "", 0, Set.of(), 0, null, 0);
-  static final String PROPERTY = "defradb.position";
 
+  static final Position START =
+      new Position(
+          null, null, Map.of(), Map.of(), "", 0, 0, Set.of(), Map.of(), List.of(), 0, List.of(),
+          null, 0);
+  static final String PROPERTY = "defradb.position";
+  private static final int SPANS_MAX = 64;
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  /** A Parquet file with {@code count} DocIDs. */
+  /**
+   * A Parquet file with DocIDs.
+   *
+   * @param location empty if another program has deleted the file
+   * @param count number of erasures so far
+   */
   record Erased(String location, long count) {}
+
+  /** A Parquet file with {@code count} deletes, up to the sequence number {@code seq}. */
+  record Deleted(String location, long count, long seq) {}
 
   Position {
     offsets = Map.copyOf(offsets);
+    readMillis = Map.copyOf(readMillis);
     pastFeeds = Set.copyOf(pastFeeds);
+    spans = Map.copyOf(spans);
+    sweeps = List.copyOf(sweeps);
+    deleted = List.copyOf(deleted);
   }
 
   /** Returns the position in a snapshot, or null if another program has made the snapshot. */
   static @Nullable Position of(Table table, Snapshot snapshot) {
     String text = snapshot.summary().get(PROPERTY);
     try {
-      return text == null ? null : JSON.readValue(text, Position.class);
+      return text == null ? null : parse(text);
     } catch (JsonProcessingException e) {
       throw new UnusableTableException(table.name(), "has a position that cannot be read: " + text);
     }
+  }
+
+  static Position parse(String text) throws JsonProcessingException {
+    ObjectNode stored = JSON.readValue(text, ObjectNode.class);
+    ObjectNode fields = JSON.valueToTree(START);
+    fields.put("feedSince", stored.path("feedMillis").asLong());
+    return JSON.treeToValue(fields.<ObjectNode>setAll(stored), Position.class);
   }
 
   String toJson() {
@@ -71,49 +109,133 @@ record Position(
     return erased == null ? 0 : erased.count();
   }
 
-  Position advancedTo(String name, Map<Integer, Long> ends) {
-    Map<Integer, Long> merged = new HashMap<>(offsets);
-    ends.forEach((partition, end) -> merged.merge(partition, end, Math::max));
-    return new Position(name, merged, feed, feedMillis, pastFeeds, epoch, erased, purged);
-  }
-
-  /**
-   * Returns the position with the newest feed of these changes. The feeds before it count as
-   * replaced, which {@link FeedRule} must confirm. The newer feed is the one whose events were made
-   * later, not read later, because partitions are read in any order.
-   */
-  Position withFeedOf(List<Change.Write> changes) {
-    String current = feed;
-    Set<String> past = new HashSet<>(pastFeeds);
-    long latest = feedMillis;
-    for (Change.Write change :
-        changes.stream().sorted(Comparator.comparingLong(Change.Write::millis)).toList()) {
-      if (change.isPartial() || change.millis() < feedMillis || past.contains(change.feed())) {
-        continue;
-      }
-      if (!current.isEmpty() && !current.equals(change.feed())) {
-        past.add(current);
-      }
-      current = change.feed();
-      latest = change.millis();
+  /** Returns the locations of the lists of erased and deleted documents. */
+  List<String> files() {
+    List<String> locations = new ArrayList<>();
+    if (erased != null && !erased.location().isEmpty()) {
+      locations.add(erased.location());
     }
-    return new Position(topic, offsets, current, latest, past, epoch, erased, purged);
+    deleted.forEach(file -> locations.add(file.location()));
+    return locations;
   }
 
-  Position withPastFeeds(Set<String> past) {
-    return new Position(topic, offsets, feed, feedMillis, past, epoch, erased, purged);
+  /** Returns the position after the records of a batch. */
+  Position advancedTo(String name, Batch batch) {
+    return with(
+        next -> {
+          next.topic = name;
+          next.topicId = topicId == null ? batch.topicId() : topicId;
+          batch.ends().forEach((partition, end) -> next.offsets.merge(partition, end, Math::max));
+          batch
+              .readMillis()
+              .forEach((partition, time) -> next.readMillis.merge(partition, time, Math::max));
+          batch.spans().forEach((id, span) -> next.spans.merge(id, span, FeedSpan::plus));
+          next.spans.entrySet().stream()
+              .sorted(Comparator.comparingLong(span -> -span.getValue().lastMillis()))
+              .skip(SPANS_MAX)
+              .map(Map.Entry::getKey)
+              .toList()
+              .forEach(next.spans::remove);
+        });
+  }
+
+  /** Returns the position at the beginning of a topic that was created again. */
+  Position inNewTopic(@Nullable String id) {
+    return with(
+        next -> {
+          next.topicId = id;
+          next.offsets.clear();
+          next.readMillis.clear();
+          next.spans.replaceAll((any, span) -> span.inNewTopic());
+          next.sweeps = List.of();
+        });
+  }
+
+  Position withFeed(String current, long since, long latest, Set<String> past) {
+    return with(
+        next -> {
+          next.feed = current;
+          next.feedSince = since;
+          next.feedMillis = latest;
+          next.pastFeeds = past;
+        });
+  }
+
+  Position withSweeps(List<SnapshotCoverage> pending) {
+    return with(next -> next.sweeps = pending);
   }
 
   Position inNextEpoch() {
-    return new Position(topic, offsets, feed, feedMillis, pastFeeds, epoch + 1, erased, purged);
+    return with(next -> next.epoch = epoch + 1);
+  }
+
+  Position withDeleted(List<Deleted> files) {
+    return with(next -> next.deleted = files);
   }
 
   Position withErased(Erased all) {
-    return new Position(topic, offsets, feed, feedMillis, pastFeeds, epoch, all, purged);
+    return with(next -> next.erased = all);
   }
 
   Position withPurged(long count) {
-    return new Position(
-        topic, offsets, feed, feedMillis, pastFeeds, epoch, erased, Math.max(purged, count));
+    return with(next -> next.purged = Math.max(purged, count));
+  }
+
+  private Position with(Consumer<Builder> change) {
+    var next = new Builder(this);
+    change.accept(next);
+    return next.build();
+  }
+
+  private static final class Builder {
+    @Nullable String topic;
+    @Nullable String topicId;
+    final Map<Integer, Long> offsets;
+    final Map<Integer, Long> readMillis;
+    String feed;
+    long feedSince;
+    long feedMillis;
+    Set<String> pastFeeds;
+    final Map<String, FeedSpan> spans;
+    List<SnapshotCoverage> sweeps;
+    long epoch;
+    List<Deleted> deleted;
+    @Nullable Erased erased;
+    long purged;
+
+    Builder(Position from) {
+      topic = from.topic;
+      topicId = from.topicId;
+      offsets = new HashMap<>(from.offsets);
+      readMillis = new HashMap<>(from.readMillis);
+      feed = from.feed;
+      feedSince = from.feedSince;
+      feedMillis = from.feedMillis;
+      pastFeeds = from.pastFeeds;
+      spans = new HashMap<>(from.spans);
+      sweeps = from.sweeps;
+      epoch = from.epoch;
+      deleted = from.deleted;
+      erased = from.erased;
+      purged = from.purged;
+    }
+
+    Position build() {
+      return new Position(
+          topic,
+          topicId,
+          offsets,
+          readMillis,
+          feed,
+          feedSince,
+          feedMillis,
+          pastFeeds,
+          spans,
+          sweeps,
+          epoch,
+          deleted,
+          erased,
+          purged);
+    }
   }
 }

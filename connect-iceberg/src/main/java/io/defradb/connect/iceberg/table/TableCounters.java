@@ -4,8 +4,19 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Counts the work on the tables of one writer. Safe for use by many threads. */
 public record TableCounters(
-    AtomicLong commits, AtomicLong conflicts, AtomicLong compactions, AtomicLong purges) {
+    AtomicLong commits,
+    AtomicLong conflicts,
+    AtomicLong compactions,
+    AtomicLong purges,
+    AtomicLong staleEvents,
+    AtomicLong sweptRows) {
   public TableCounters() {
-    this(new AtomicLong(), new AtomicLong(), new AtomicLong(), new AtomicLong());
+    this(
+        new AtomicLong(),
+        new AtomicLong(),
+        new AtomicLong(),
+        new AtomicLong(),
+        new AtomicLong(),
+        new AtomicLong());
   }
 }

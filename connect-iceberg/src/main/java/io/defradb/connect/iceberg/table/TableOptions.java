@@ -12,6 +12,7 @@ import java.util.Map;
  * @param snapshotsMax number of snapshots above which the oldest expire, whatever their age
  * @param ownsFolder whether unused files of other writers in the table's folder are deleted, too
  * @param feeds decides about the rows of a former feed
+ * @param sweeps decides about the rows that a complete snapshot lacks
  */
 public record TableOptions(
     boolean isCreated,
@@ -20,4 +21,5 @@ public record TableOptions(
     Map<String, String> properties,
     int snapshotsMax,
     boolean ownsFolder,
-    FeedRule feeds) {}
+    FeedRule feeds,
+    SweepRule sweeps) {}

@@ -1,5 +1,6 @@
 package io.defradb.connect.iceberg.table;
 
+import io.defradb.connect.iceberg.column.Columns;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
 import org.apache.iceberg.TableMetadata.MetadataLogEntry;
 import org.apache.iceberg.TableMetadataParser;
+import org.apache.iceberg.TableScan;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.InputFile;
 import org.apache.iceberg.util.SnapshotUtil;
@@ -104,7 +106,11 @@ final class TableVersion {
   Map<String, FileScanTask> files() throws IOException {
     if (files == null) {
       Map<String, FileScanTask> planned = new LinkedHashMap<>();
-      try (CloseableIterable<FileScanTask> tasks = table.newScan().planFiles()) {
+      TableScan scan = table.newScan();
+      if (table.schema().findField(Columns.SEQ) != null) {
+        scan = scan.includeColumnStats(List.of(Columns.SEQ));
+      }
+      try (CloseableIterable<FileScanTask> tasks = scan.planFiles()) {
         tasks.forEach(task -> planned.put(task.file().location(), task));
       }
       files = planned;

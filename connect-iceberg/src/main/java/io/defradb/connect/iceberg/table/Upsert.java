@@ -2,19 +2,19 @@ package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.iceberg.column.Columns;
 import io.defradb.connect.iceberg.event.Change;
+import io.defradb.connect.iceberg.event.SnapshotCoverage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.util.ContentFileUtil;
 
 /**
  * Commits one batch: adds the new rows, and deletes the rows that they replace by position. Changes
@@ -26,6 +26,7 @@ final class Upsert {
   private final String topic;
   private final Batch batch;
   private final FeedRule feedRule;
+  private final TableCounters counters;
   private final KeySearch search;
   private final NewRows newRows = new NewRows();
 
@@ -34,11 +35,18 @@ final class Upsert {
     COMMITTED,
     /** Another writer has committed all changes. */
     SKIPPED,
-    /** A file was rewritten without erased documents, and the batch is still to be committed. */
-    ERASING
+    /** The table was prepared, as for an erasure, and the batch is still to be committed. */
+    PREPARING
   }
 
-  Upsert(Commits commits, String topic, Batch batch, KeyCache cache, FeedRule feedRule) {
+  Upsert(
+      Commits commits,
+      String topic,
+      Batch batch,
+      KeyCache cache,
+      FeedRule feedRule,
+      TableCounters counters) {
+    this.counters = counters;
     this.commits = commits;
     this.topic = topic;
     this.batch = batch;
@@ -48,14 +56,29 @@ final class Upsert {
   }
 
   Outcome step() throws IOException {
-    return commits.retry(this::attempt);
+    return commits.retry(
+        version -> {
+          try {
+            return attempt(version);
+          } catch (ConflictException | UnusableTableException e) {
+            throw e;
+          } catch (RuntimeException e) {
+            if (DocumentLists.forgetMissing(version)) {
+              return Outcome.PREPARING;
+            }
+            throw e;
+          }
+        });
   }
 
   private Outcome attempt(TableVersion version) throws IOException {
     Position before = version.position();
     requireNoGap(version);
-    if (batch.ends().entrySet().stream()
-        .allMatch(end -> end.getValue() <= before.next(end.getKey()))) {
+    Position advanced = before.advancedTo(topic, batch);
+    boolean isRead =
+        batch.ends().entrySet().stream()
+            .allMatch(end -> end.getValue() <= before.next(end.getKey()));
+    if (isRead && (!batch.isForced() || !addsKnowledge(before, advanced))) {
       return Outcome.SKIPPED;
     }
     var files = new ParquetFiles(version);
@@ -63,31 +86,33 @@ final class Upsert {
     Set<String> erased = search.in(files, before.erased());
     Set<String> erasing = new HashSet<>();
     List<Change.Write> writes = new ArrayList<>();
+    List<SnapshotCoverage> sweeps = new ArrayList<>(before.sweeps());
     for (Change change : batch.changes()) {
       if (change.offset() >= before.next(change.partition()) && !erased.contains(change.docId())) {
         if (change instanceof Change.Write write) {
           writes.add(write);
+        } else if (change instanceof Change.SnapshotEnd end) {
+          SnapshotCoverage next = end.coverage();
+          sweeps.removeIf(it -> it.shard() == next.shard() && it.feed().equals(next.feed()));
+          sweeps.add(next);
         } else {
           erasing.add(change.docId());
         }
       }
     }
-    Position after = feedRule.advance(before.advancedTo(topic, batch.ends()), writes);
-    if (!feedRule.isDecided(after)) {
-      requireOneFeed(version, after, writes);
-    }
+    Position after = feedRule.advance(advanced, writes).withSweeps(sweeps);
+    List<Change.Write> accepted = accepted(version, after, writes);
     if (!erasing.isEmpty()) {
       if (eraseFromOneFile(version, erasing)) {
-        return Outcome.ERASING;
+        return Outcome.PREPARING;
       }
       after = after.withErased(files.writeErased(erasing));
+      accepted.removeIf(write -> erasing.contains(write.docId()));
     }
-    Map<String, Change.Write> latest = new LinkedHashMap<>();
-    for (Change.Write write : writes) {
-      if (feedRule.accepts(after, write) && !erasing.contains(write.docId())) {
-        latest.put(write.docId(), write);
-      }
-    }
+    Map<String, Change.Write> latest = new EventOrder(version, search, after).latest(accepted);
+    List<Change.Write> deletes =
+        latest.values().stream().filter(it -> it.document() == null && it.hasFeed()).toList();
+    after = after.withDeleted(DeletedDocuments.add(version, deletes));
     RowDelta delta = version.table().newRowDelta();
     newRows.write(version, latest.values()).forEach(delta::addRows);
     boolean isFeedReplaced = after.pastFeeds().contains(before.feed());
@@ -101,14 +126,27 @@ final class Upsert {
                   replaced.set(position);
                 }
               });
-      delete(files, task, replaced, delta);
+      files.delete(task, replaced, delta);
     }
     version.commit(delta, after);
+    counters
+        .staleEvents()
+        .addAndGet(accepted.stream().filter(it -> !latest.containsKey(it.docId())).count());
     return Outcome.COMMITTED;
+  }
+
+  /** Returns whether a batch without records tells the table something about its topic. */
+  private static boolean addsKnowledge(Position before, Position after) {
+    return !Objects.equals(before.topicId(), after.topicId())
+        || !before.readMillis().equals(after.readMillis());
   }
 
   private void requireNoGap(TableVersion version) {
     CurrentStateTable.requireTopic(version, topic);
+    String id = version.position().topicId();
+    if (id != null && batch.topicId() != null && !id.equals(batch.topicId())) {
+      throw version.unusable("has the offsets of another topic of that name: restart the writer");
+    }
     batch
         .starts()
         .forEach(
@@ -120,20 +158,28 @@ final class Upsert {
             });
   }
 
-  /** Throws if the table or the batch has documents of another feed than the newest. */
-  private void requireOneFeed(TableVersion version, Position after, List<Change.Write> writes)
-      throws IOException {
+  /** Returns the changes of the feeds that count. Throws if the operator must decide on a feed. */
+  private List<Change.Write> accepted(
+      TableVersion version, Position after, List<Change.Write> writes) throws IOException {
     String former = version.position().feed();
-    if (!former.isEmpty() && !former.equals(after.feed()) && hasRowsOfFeed(version, former)) {
+    if (!feedRule.isDecided(after)
+        && !former.isEmpty()
+        && !former.equals(after.feed())
+        && hasRowsOfFeed(version, former)) {
       throw undecided(version, former, after.feed());
     }
+    List<Change.Write> accepted = new ArrayList<>();
     for (Change.Write write : writes) {
-      if (write.document() != null
-          && !feedRule.accepts(after, write)
-          && !after.pastFeeds().contains(write.feed())) {
-        throw undecided(version, write.feed(), after.feed());
+      FeedRule.Verdict verdict = feedRule.judge(after, write);
+      if (verdict == FeedRule.Verdict.APPLIED) {
+        accepted.add(write);
+      } else if (verdict == FeedRule.Verdict.UNDECIDED) {
+        throw write.millis() < after.feedSince()
+            ? undecided(version, write.feed(), after.feed())
+            : undecided(version, after.feed(), write.feed());
       }
     }
+    return accepted;
   }
 
   private static UnusableTableException undecided(
@@ -182,24 +228,5 @@ final class Upsert {
       }
     }
     return rows;
-  }
-
-  /** Deletes rows of a data file. One delete file replaces the earlier one, so readers open one. */
-  private static void delete(ParquetFiles files, FileScanTask task, BitSet rows, RowDelta delta)
-      throws IOException {
-    if (rows.isEmpty()) {
-      return;
-    }
-    BitSet earlier = files.deletedPositions(task);
-    rows.or(earlier);
-    if (rows.equals(earlier)) {
-      return;
-    }
-    task.deletes().stream().filter(ContentFileUtil::isFileScoped).forEach(delta::removeDeletes);
-    if (rows.cardinality() == task.file().recordCount()) {
-      delta.removeRows(task.file());
-    } else {
-      delta.addDeletes(files.writeDeletes(task.file(), rows));
-    }
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The task has no address of a broker. {@code IcebergConnectorTest} has a real loss. */
-class GapCheckTest extends LakeFixture {
+class LossCheckTest extends LakeFixture {
   private List<SinkRecord> withGap;
 
   @BeforeEach

@@ -1,0 +1,166 @@
+package io.defradb.connect.iceberg;
+
+import io.defradb.connect.iceberg.table.TopicEnds;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the broker for what Kafka Connect does not tell a task. It connects at the first request,
+ * and throws {@link KafkaException} if a request fails. For one thread.
+ */
+public final class Broker implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration READ_WAIT = Duration.ofSeconds(2);
+  private static final Duration POLL = Duration.ofMillis(50);
+
+  private final Map<String, Object> settings;
+  private @Nullable Admin admin;
+  private @Nullable KafkaConsumer<byte[], byte[]> consumer;
+
+  public Broker(Map<String, Object> settings) {
+    this.settings = settings;
+  }
+
+  boolean hasAddress() {
+    return settings.containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
+  }
+
+  String topicId(String topic) {
+    return describe(topic).topicId().toString();
+  }
+
+  /** Returns the milliseconds for which a topic keeps tombstones; empty if it is not compacted. */
+  OptionalLong tombstoneMillis(String topic) {
+    var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+    Config config = get(admin().describeConfigs(List.of(resource)).all()).get(resource);
+    return config != null
+            && config
+                .get(TopicConfig.CLEANUP_POLICY_CONFIG)
+                .value()
+                .contains(TopicConfig.CLEANUP_POLICY_COMPACT)
+        ? OptionalLong.of(
+            Long.parseLong(config.get(TopicConfig.DELETE_RETENTION_MS_CONFIG).value()))
+        : OptionalLong.empty();
+  }
+
+  /** Returns the first offset that retention has left in a partition. */
+  long beginning(TopicPartition partition) {
+    return get(admin()
+            .listOffsets(Map.of(partition, OffsetSpec.earliest()))
+            .partitionResult(partition))
+        .offset();
+  }
+
+  public TopicEnds endsOf(String topic) {
+    return new TopicEnds() {
+      @Override
+      public Map<Integer, Long> ends() {
+        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+        describe(topic)
+            .partitions()
+            .forEach(
+                it -> request.put(new TopicPartition(topic, it.partition()), OffsetSpec.latest()));
+        Map<Integer, Long> ends = new HashMap<>();
+        get(admin().listOffsets(request).all())
+            .forEach((partition, end) -> ends.put(partition.partition(), end.offset()));
+        return ends;
+      }
+
+      @Override
+      public boolean mayHaveRecords(int partition, long from, long to) {
+        return read(new TopicPartition(topic, partition), from, to);
+      }
+    };
+  }
+
+  /** Reads until the first record. An open transaction blocks the read, and counts as a record. */
+  private boolean read(TopicPartition partition, long from, long to) {
+    KafkaConsumer<byte[], byte[]> reader = consumer();
+    reader.assign(List.of(partition));
+    reader.seek(partition, from);
+    long deadline = System.nanoTime() + READ_WAIT.toNanos();
+    try {
+      while (System.nanoTime() - deadline < 0) {
+        ConsumerRecords<byte[], byte[]> records = reader.poll(POLL);
+        if (!records.isEmpty()) {
+          return records.iterator().next().offset() < to;
+        }
+        if (reader.position(partition, TIMEOUT) >= to) {
+          return false;
+        }
+      }
+      return true;
+    } finally {
+      reader.assign(List.of());
+    }
+  }
+
+  private TopicDescription describe(String topic) {
+    return get(admin().describeTopics(List.of(topic)).allTopicNames()).values().iterator().next();
+  }
+
+  private Admin admin() {
+    if (admin == null) {
+      admin = Admin.create(settings);
+    }
+    return admin;
+  }
+
+  private KafkaConsumer<byte[], byte[]> consumer() {
+    if (consumer == null) {
+      Map<String, Object> own = new HashMap<>(settings);
+      own.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+      own.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+      own.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+      own.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 1);
+      own.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, (int) POLL.toMillis());
+      var bytes = new ByteArrayDeserializer();
+      consumer = new KafkaConsumer<>(own, bytes, bytes);
+    }
+    return consumer;
+  }
+
+  private static <T> T get(KafkaFuture<T> response) {
+    try {
+      return response.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      throw new InterruptException(e);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof KafkaException cause ? cause : new KafkaException(e);
+    } catch (TimeoutException e) {
+      throw new KafkaException("the broker has not responded", e);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (admin != null) {
+      admin.close(Duration.ZERO);
+    }
+    if (consumer != null) {
+      consumer.close();
+    }
+  }
+}

@@ -1,0 +1,277 @@
+package io.defradb.connect.iceberg;
+
+import io.defradb.connect.iceberg.settings.IcebergSettings;
+import io.defradb.connect.iceberg.table.Batch;
+import io.defradb.connect.iceberg.table.CurrentStateTable;
+import io.defradb.connect.iceberg.table.TopicEnds;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a topic has lost records that its table lacks: by retention, by the expiry of
+ * tombstones, or because it was created again. Compaction and transactions also leave gaps between
+ * offsets, so only the broker can tell. For one thread.
+ */
+final class LossCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(LossCheck.class);
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+  private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+  private static final Duration BACKOFF_MAX = Duration.ofHours(1);
+  private static final String REMEDY =
+      ". To keep the table, set iceberg.fail-on-data-loss=false until it has caught up. Then remove"
+          + " that setting and delete the source's offsets, so that a new snapshot brings the"
+          + " missing changes, deletes and erasures";
+
+  private final String topic;
+  private final String name;
+  private final CurrentStateTable table;
+  private final Batch batch;
+  private final Broker broker;
+  private final boolean isLossFatal;
+  private final Retries queries;
+  private final Map<Integer, Long> beginnings = new HashMap<>();
+  private OptionalLong tombstoneMillis = OptionalLong.empty();
+  private boolean mayReadSettings = true;
+  private long dueNanos = System.nanoTime();
+  private Duration backoff = INTERVAL;
+  private long storedMillis;
+
+  LossCheck(
+      String topic,
+      CurrentStateTable table,
+      Batch batch,
+      Broker broker,
+      IcebergSettings settings,
+      Runnable onRetry) {
+    this.topic = topic;
+    this.name = settings.tableOf(topic).toString();
+    this.table = table;
+    this.batch = batch;
+    this.broker = broker;
+    this.isLossFatal = settings.isLossFatal();
+    this.queries =
+        new Retries(
+            "Asking the broker for deleted records (see iceberg.kafka.*)",
+            isLossFatal ? settings.retryTimeout() : ChronoUnit.FOREVER.getDuration(),
+            onRetry);
+  }
+
+  /**
+   * Returns where the table continues, after checking that its offsets belong to this topic.
+   *
+   * @throws KafkaException if the broker, which has named the table's topic before, does not now
+   */
+  CurrentStateTable.Progress resume() throws IOException {
+    CurrentStateTable.Progress stored = table.progress();
+    if (stored.topicId() == null || !broker.hasAddress()) {
+      return stored;
+    }
+    String id = broker.topicId(topic);
+    if (batch.topicId() != null) {
+      requireSameTopic(id);
+    }
+    batch.identify(id);
+    if (id.equals(stored.topicId())) {
+      return stored;
+    }
+    reportLoss(createdAgain());
+    table.restartTopic(stored.topicId(), id);
+    return table.progress();
+  }
+
+  /** Returns the failure for a partition that continues before the table's offset. */
+  ConnectException wentBack(int partition, long expected, long offset) {
+    String loss =
+        "The table %s has %s-%d up to offset %d, but the topic continues at %d: it was created again"
+            .formatted(name, topic, partition, expected, offset);
+    if (isLossFatal) {
+      return new ConnectException(loss + REMEDY);
+    }
+    try {
+      table.restartTopic(table.progress().topicId(), null);
+    } catch (IOException e) {
+      return new ConnectException(loss + ". Restart the tasks", e);
+    }
+    return new ConnectException(loss + ". Restart the tasks, which then begin at its first record");
+  }
+
+  /** Begins a delivery. Its records were fetched before, so one query per partition is enough. */
+  void reset() {
+    beginnings.clear();
+  }
+
+  /**
+   * Checks the offset of the next record. Returns false if the record must wait for the broker.
+   *
+   * @throws ConnectException if records are lost, or the broker cannot be asked
+   */
+  boolean check(SinkRecord record) {
+    int partition = record.originalKafkaPartition();
+    long expected = batch.next(partition);
+    if (expected == 0 || !batch.readMillis().containsKey(partition)) {
+      // The compaction that starts a tombstone's time also removes the document's earlier records.
+      batch.markRead(partition, System.currentTimeMillis());
+    }
+    // One offset may be the marker of a transaction.
+    if (expected > 0
+        && record.originalKafkaOffset() > expected + 1
+        && !checkGap(partition, expected, record.originalKafkaOffset())) {
+      return false;
+    }
+    if (record.timestamp() != null) {
+      batch.markRead(partition, Math.min(record.timestamp(), System.currentTimeMillis()));
+    }
+    return true;
+  }
+
+  private boolean checkGap(int partition, long expected, long offset) {
+    if (isLossFatal && !broker.hasAddress()) {
+      throw new ConnectException(
+          ("The table %s continues %s-%d at offset %d instead of %d, and only the broker knows"
+                  + " whether records are lost. Set iceberg.kafka.bootstrap.servers")
+              .formatted(name, topic, partition, offset, expected));
+    }
+    if (!beginnings.containsKey(partition) && !queries.attempt(() -> queryBeginning(partition))) {
+      return !isLossFatal;
+    }
+    long beginning = Objects.requireNonNull(beginnings.get(partition));
+    long read = Objects.requireNonNull(batch.readMillis().get(partition));
+    long now = System.currentTimeMillis();
+    if (beginning > expected + 1) {
+      reportLoss(
+          "The table %s has %s-%d up to offset %d, but the topic has deleted the records before %d"
+              .formatted(name, topic, partition, expected, beginning));
+    } else if (now - read > tombstoneMillis.orElse(Long.MAX_VALUE)) {
+      reportLoss(
+          ("The table %s has %s-%d as of %s, and compaction has removed later records. The topic"
+                  + " keeps tombstones for %d ms (delete.retention.ms), so deletes and erasures may"
+                  + " have expired unread")
+              .formatted(
+                  name, topic, partition, Instant.ofEpochMilli(read), tombstoneMillis.getAsLong()));
+      batch.markRead(partition, now);
+    }
+    return true;
+  }
+
+  private boolean queryBeginning(int partition) {
+    if (dueNanos - System.nanoTime() <= 0 || !backoff.equals(INTERVAL)) {
+      querySettings();
+    }
+    beginnings.put(partition, broker.beginning(new TopicPartition(topic, partition)));
+    return true;
+  }
+
+  /**
+   * Checks the topic's identity if that is due. It also notes that a compacted topic is idle, so
+   * that a later gap raises no false alarm.
+   */
+  void watch() {
+    if (dueNanos - System.nanoTime() > 0 || batch.starts().isEmpty()) {
+      return;
+    }
+    try {
+      if (!broker.hasAddress()) {
+        throw new KafkaException("iceberg.kafka.bootstrap.servers is not set");
+      }
+      requireSameTopic(broker.topicId(topic));
+      querySettings();
+      Duration quarter = Duration.ofMillis(tombstoneMillis.orElse(Long.MAX_VALUE) / 4);
+      if (tombstoneMillis.isPresent()) {
+        noteIdlePartitions(quarter);
+      }
+      backoff = INTERVAL;
+      dueNanos = System.nanoTime() + min(INTERVAL, max(INTERVAL_MIN, quarter)).toNanos();
+    } catch (ConnectException e) {
+      throw e;
+    } catch (KafkaException e) {
+      LOG.warn(
+          "Asking the broker about the topic {} failed, so the table {} does not notice if the topic"
+              + " is created again: {}",
+          topic,
+          name,
+          e.getMessage());
+      dueNanos = System.nanoTime() + backoff.toNanos();
+      backoff = min(BACKOFF_MAX, backoff.multipliedBy(2));
+    }
+  }
+
+  private void requireSameTopic(String id) {
+    String known = batch.topicId();
+    if (known == null) {
+      batch.identify(id);
+      batch.force(); // A table of an earlier release may get no further record of this topic.
+    } else if (!known.equals(id)) {
+      throw new ConnectException(
+          createdAgain()
+              + (isLossFatal
+                  ? REMEDY
+                  : ". Restart the tasks, which then begin at its first record"));
+    }
+  }
+
+  private void querySettings() {
+    try {
+      tombstoneMillis = broker.tombstoneMillis(topic);
+    } catch (AuthorizationException e) {
+      if (mayReadSettings) {
+        LOG.warn(
+            "The table {} does not notice expired tombstones, because its connector lacks the right"
+                + " DescribeConfigs for the topic {}",
+            name,
+            topic);
+      }
+      mayReadSettings = false;
+    }
+  }
+
+  /** Marks the partitions that were read to their ends, and has that stored after each period. */
+  private void noteIdlePartitions(Duration period) {
+    long now = System.currentTimeMillis();
+    TopicEnds log = broker.endsOf(topic);
+    Map<Integer, Long> ends = log.ends();
+    for (int partition : batch.starts().keySet()) {
+      long next = batch.next(partition);
+      long end = ends.getOrDefault(partition, 0L);
+      if (next >= end || !log.mayHaveRecords(partition, next, end)) {
+        batch.markRead(partition, now);
+      }
+    }
+    if (now - storedMillis > max(INTERVAL, period).toMillis()) {
+      batch.force();
+      storedMillis = now;
+    }
+  }
+
+  private String createdAgain() {
+    return "The offsets of the table %s belong to an earlier topic %s: it was created again"
+        .formatted(name, topic);
+  }
+
+  private void reportLoss(String loss) {
+    if (isLossFatal) {
+      throw new ConnectException(loss + REMEDY);
+    }
+    LOG.warn(loss);
+  }
+
+  private static Duration min(Duration a, Duration b) {
+    return a.compareTo(b) < 0 ? a : b;
+  }
+
+  private static Duration max(Duration a, Duration b) {
+    return a.compareTo(b) > 0 ? a : b;
+  }
+}

@@ -1,0 +1,75 @@
+package io.defradb.connect.iceberg.event;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.zip.CRC32;
+
+/**
+ * Says which documents a snapshot of the source covers.
+ *
+ * @param seq every event of the snapshot shows its document as of this position, or a later one
+ * @param continues the earlier feeds of the same node
+ * @param complete whether the snapshot has every document of its shard, and none was ever evicted
+ * @param millis time at which the source ended the snapshot
+ */
+public record SnapshotCoverage(
+    String feed,
+    long seq,
+    int shard,
+    int shards,
+    Set<String> continues,
+    boolean complete,
+    long millis) {
+
+  public SnapshotCoverage {
+    continues = Set.copyOf(continues);
+    if (shard < 0 || shard >= shards) {
+      throw new IllegalArgumentException("no such shard");
+    }
+  }
+
+  /**
+   * Parses the header of a marker.
+   *
+   * @throws RejectedRecordException if it lacks a part
+   */
+  static SnapshotCoverage parse(String header, long millis) {
+    Map<String, String> parts = new HashMap<>();
+    for (String part : header.split(" ", -1)) {
+      String[] pair = part.split("=", 2);
+      parts.put(pair[0], pair.length == 2 ? pair[1] : "");
+    }
+    String[] shard = parts.getOrDefault("shard", "").split("/", 2);
+    try {
+      return new SnapshotCoverage(
+          parts.getOrDefault("feed", ""),
+          Long.parseLong(parts.getOrDefault("seq", "")),
+          Integer.parseInt(shard[0]),
+          Integer.parseInt(shard[shard.length - 1]),
+          Arrays.stream(parts.getOrDefault("continues", "").split(",", -1))
+              .filter(feed -> !feed.isEmpty())
+              .collect(Collectors.toSet()),
+          Objects.equals(parts.get("complete"), "true"),
+          millis);
+    } catch (IllegalArgumentException e) {
+      throw new RejectedRecordException("its header defradb.snapshot.end cannot be read");
+    }
+  }
+
+  /** Returns the name by which an operator confirms the sweep. */
+  public String id() {
+    return feed + ":" + seq;
+  }
+
+  /** Returns whether a document belongs to the snapshot's shard. */
+  public boolean covers(String docId) {
+    var crc = new CRC32();
+    crc.update(docId.getBytes(StandardCharsets.US_ASCII));
+    return crc.getValue() % shards == shard;
+  }
+}

@@ -1,0 +1,152 @@
+package io.defradb.connect.iceberg.table;
+
+import io.defradb.connect.iceberg.column.Columns;
+import io.defradb.connect.iceberg.event.SnapshotCoverage;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.iceberg.FileScanTask;
+import org.apache.iceberg.RowDelta;
+import org.apache.iceberg.data.Record;
+import org.apache.iceberg.io.CloseableIterable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Removes the rows that a complete snapshot lacks. The source ends a snapshot after Kafka has all
+ * of its events, but in one partition only. So a sweep waits until the table has every record that
+ * the topic had when this writer learned of the end. Rows that the snapshot has not renewed are
+ * then missing from it. Not thread-safe.
+ */
+final class Sweep {
+  private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
+
+  private final TableOptions options;
+  private final TableCounters counters;
+  private final Map<SnapshotCoverage, Map<Integer, Long>> ends = new HashMap<>();
+
+  Sweep(TableOptions options, TableCounters counters) {
+    this.options = options;
+    this.counters = counters;
+  }
+
+  /** Does the sweeps that are ready, and returns whether another one waits for records. */
+  boolean run(Commits commits, TopicEnds topic) throws IOException {
+    Position position = commits.latest().position();
+    ends.keySet().retainAll(position.sweeps());
+    boolean isWaiting = false;
+    for (SnapshotCoverage snapshot : position.sweeps()) {
+      String reason =
+          snapshot.complete()
+              ? options.sweeps().blockingReason()
+              : "the source may have omitted documents, or the collection evicts them";
+      if (!reason.isEmpty()) {
+        commits.update(current -> without(current, snapshot));
+        LOG.warn(
+            "The table {} keeps the rows that the snapshot {} lacks, because {}",
+            commits.live().name(),
+            snapshot.id(),
+            reason);
+      } else if (isRead(position, ends.computeIfAbsent(snapshot, any -> topic.ends()), topic)) {
+        long removed = commits.retry(version -> attempt(version, snapshot));
+        counters.sweptRows().addAndGet(removed);
+        LOG.info(
+            "Removed {} rows that the snapshot {} lacks from the table {}",
+            removed,
+            snapshot.id(),
+            commits.live().name());
+      } else {
+        isWaiting = true;
+      }
+    }
+    return isWaiting;
+  }
+
+  private static boolean isRead(Position position, Map<Integer, Long> ends, TopicEnds topic) {
+    return ends.entrySet().stream()
+        .noneMatch(
+            end ->
+                position.next(end.getKey()) < end.getValue()
+                    && topic.mayHaveRecords(
+                        end.getKey(), position.next(end.getKey()), end.getValue()));
+  }
+
+  private long attempt(TableVersion version, SnapshotCoverage snapshot) throws IOException {
+    if (!version.position().sweeps().contains(snapshot)) {
+      return 0;
+    }
+    Set<String> former = formerFeeds(version.position(), snapshot);
+    var files = new ParquetFiles(version);
+    Map<FileScanTask, BitSet> missing = new HashMap<>();
+    long covered = 0;
+    for (FileScanTask task : version.files().values()) {
+      BitSet deleted = files.deletedPositions(task);
+      var positions = new BitSet();
+      try (CloseableIterable<Record> rows =
+          files.rows(task.file(), Columns.DOC_ID, Columns.FEED, Columns.SEQ)) {
+        int position = 0;
+        for (Record row : rows) {
+          if (!deleted.get(position)
+              && snapshot.covers(String.valueOf(row.getField(Columns.DOC_ID)))) {
+            covered++;
+            String feed = String.valueOf(row.getField(Columns.FEED));
+            positions.set(
+                position,
+                feed.equals(snapshot.feed())
+                    ? (Long) row.getField(Columns.SEQ) < snapshot.seq()
+                    : former.contains(feed));
+          }
+          position++;
+        }
+      }
+      missing.put(task, positions);
+    }
+    long count = missing.values().stream().mapToLong(BitSet::cardinality).sum();
+    requirePermission(version, snapshot, count, covered);
+    RowDelta delta = version.table().newRowDelta();
+    for (Map.Entry<FileScanTask, BitSet> file : missing.entrySet()) {
+      files.delete(file.getKey(), file.getValue(), delta);
+    }
+    version.commit(delta, without(version.position(), snapshot));
+    return count;
+  }
+
+  /** Returns the feeds that the snapshot continues, unless the topic has returned to them. */
+  private Set<String> formerFeeds(Position position, SnapshotCoverage snapshot) {
+    Set<String> feeds =
+        new HashSet<>(options.feeds().keepsRows() ? Set.of() : snapshot.continues());
+    position
+        .spans()
+        .forEach(
+            (feed, span) -> {
+              if (span.lastMillis() > snapshot.millis()) {
+                feeds.remove(feed);
+              }
+            });
+    return feeds;
+  }
+
+  private void requirePermission(
+      TableVersion version, SnapshotCoverage snapshot, long count, long covered) {
+    SweepRule rule = options.sweeps();
+    if (count * 100 > covered * rule.percentMax() && !rule.confirmed().contains(snapshot.id())) {
+      throw version.unusable(
+          ("has %d of %d rows that a complete snapshot of its node lacks. No row was removed,"
+                  + " because the table may be their only copy. To remove them, add %s to"
+                  + " iceberg.tables.confirmed-sweeps. To keep them, set"
+                  + " iceberg.tables.max-sweep-percent=0")
+              .formatted(count, covered, snapshot.id()));
+    }
+  }
+
+  private static Position without(Position position, SnapshotCoverage snapshot) {
+    List<SnapshotCoverage> rest = new ArrayList<>(position.sweeps());
+    rest.remove(snapshot);
+    return position.withSweeps(rest);
+  }
+}

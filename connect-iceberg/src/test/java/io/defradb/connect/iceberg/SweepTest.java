@@ -1,0 +1,144 @@
+package io.defradb.connect.iceberg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.defradb.connect.iceberg.event.ChangeEvents;
+import io.defradb.connect.iceberg.settings.IcebergSettings;
+import io.defradb.connect.iceberg.table.Batch;
+import io.defradb.connect.iceberg.table.CurrentStateTable;
+import io.defradb.connect.iceberg.table.KeyCache;
+import io.defradb.connect.iceberg.table.TableCounters;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Removes the rows that a complete snapshot lacks. {@code IcebergConnectorTest} has a broker. */
+class SweepTest extends LakeFixture {
+  private static final String COMPLETE = "shard=0/1 continues=first complete=true";
+  private static final List<String> ALL = List.of("a Ann 1", "b Bob 1", "c Cid 1", "d Dan 1");
+
+  /** Restores the node from a backup that lacks the document d, and begins a snapshot. */
+  @BeforeEach
+  void restore() {
+    lake.settings.put("iceberg.kafka.bootstrap.servers", "127.0.0.1:none");
+    topic.put("a", "Ann", 1);
+    topic.put("b", "Bob", 1);
+    topic.put("c", "Cid", 1);
+    topic.put("d", "Dan", 1);
+    topic.feed = "restored";
+    topic.seq = 3;
+    read("a", "Ann", 1);
+  }
+
+  private void read(String docId, String name, long seq) {
+    topic.read(docId, name, seq).headers().addBoolean("defradb.partial", true);
+  }
+
+  private void readRest() {
+    read("b", "Bob", 2);
+    read("c", "Cid", 3);
+  }
+
+  /** Writes some partitions with a new writer, and returns whether its sweep still waits. */
+  private boolean write(int... partitions) throws IOException {
+    var table =
+        new CurrentStateTable(
+            () -> lake.catalog,
+            TestLake.USERS,
+            topic.name,
+            new IcebergSettings(lake.settings).optionsOf(TestLake.USERS),
+            new KeyCache(0),
+            new TableCounters());
+    var batch = new Batch();
+    for (int partition : partitions) {
+      batch.open(partition, 0);
+      topic.partitions.get(partition).forEach(record -> batch.add(ChangeEvents.parse(record)));
+    }
+    table.write(batch, () -> true);
+    return table.sweep(topic.ends());
+  }
+
+  @Test
+  void givenACompleteSnapshot_whenItsEndIsReadFirst_thenRowsGoOnlyAfterItsOtherRecords()
+      throws Exception {
+    write(0, 1);
+    topic.fixedPartition = 0;
+    readRest();
+    topic.fixedPartition = 1;
+    topic.endSnapshot(COMPLETE);
+
+    assertThat(write(1)).isTrue();
+    assertThat(lake.users()).isEqualTo(ALL);
+
+    assertThat(write(0)).isFalse();
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Bob 1", "c Cid 1");
+  }
+
+  @Test
+  void givenASnapshotOfTheSameFeed_thenOnlyTheRowsThatItHasNotRenewedGo() throws Exception {
+    readRest();
+    write(0, 1);
+    topic.seq = 10;
+    read("a", "Ann", 1);
+    read("b", "Bob", 2);
+    topic.endSnapshot("shard=0/1 continues= complete=true");
+    topic.put("e", "Eve", 1).headers().addBoolean("defradb.partial", true);
+
+    write(0, 1);
+
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Bob 1", "d Dan 1", "e Eve 1");
+  }
+
+  /** The document d belongs to shard 0 of 2. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "shard=0/1 continues=first complete=false",
+        "shard=0/1 continues=another complete=true",
+        "shard=1/2 continues=first complete=true"
+      })
+  void givenASnapshotThatDoesNotCoverARow_thenTheRowStays(String coverage) throws Exception {
+    readRest();
+    topic.endSnapshot(coverage);
+
+    assertThat(write(0, 1)).isFalse();
+
+    assertThat(lake.users()).isEqualTo(ALL);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "iceberg.tables.max-sweep-percent, 0",
+    "iceberg.tables.keep-former-feeds, true",
+    "iceberg.fail-on-data-loss, false",
+    "errors.tolerance, all",
+    "transforms, filter"
+  })
+  void givenASettingThatKeepsRowsOrSkipsRecords_thenAllRowsStay(String name, String value)
+      throws Exception {
+    lake.settings.put(name, value);
+    readRest();
+    topic.endSnapshot(COMPLETE);
+
+    assertThat(write(0, 1)).isFalse();
+
+    assertThat(lake.users()).isEqualTo(ALL);
+  }
+
+  @Test
+  void givenMostRowsAreMissing_thenTheWriterStopsUntilTheSweepIsConfirmed() throws Exception {
+    topic.endSnapshot(COMPLETE);
+
+    assertThatThrownBy(() -> write(0, 1)).hasMessageContainingAll("3 of 4 rows", "add restored:3");
+    assertThat(lake.users()).isEqualTo(ALL);
+
+    lake.settings.put("iceberg.tables.confirmed-sweeps", "restored:3");
+    write(0, 1);
+    assertThat(lake.users()).containsExactly("a Ann 1");
+  }
+}
