@@ -60,19 +60,18 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
       throw unreadable(record, null);
     }
     JsonNode source = event.path("source");
-    ObjectNode row = json.createObjectNode();
-    row.put(DOC_ID, source.path("docID").asText());
-    row.put("__op", event.path("op").asText());
-    row.put("__seq", source.path("seq").asLong());
-    Header group = record.headers().lastHeader("defradb.group");
-    String partial = record.headers().lastHeader("defradb.partial") == null ? "" : "/";
-    row.put(
-        "__feed", (group == null ? partial : text(group) + "/") + source.path("feedId").asText());
+    ObjectNode row =
+        row(
+            record,
+            json,
+            source.path("docID").asText(),
+            event.path("op").asText(),
+            source.path("feedId").asText(),
+            source.path("seq").asLong());
     row.put("__cid", source.path("cid").asText());
     row.put("__height", source.path("height").asLong());
     row.put("__schema", source.path("schemaVersion").asText());
     row.put("__ts_ms", event.path("ts_ms").asLong());
-    row.put("__offset", record.offset());
     String image = event.path("after").isObject() ? "after" : "before";
     JsonNode document = event.path(image);
     JsonNode fields = after(schema).path("fields");
@@ -90,6 +89,50 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
       columns = columns.and(new Columns(Map.of(OMITTED, "VARCHAR[]")));
     }
     return new Change(row, columns, isErasure);
+  }
+
+  boolean isDelete() {
+    return row.path("__op").asText().equals("d");
+  }
+
+  /**
+   * Returns the delete that a tombstone stands for, without the document's values. Returns null if
+   * the record is no tombstone, or does not name its feed.
+   */
+  static @Nullable Change ofTombstone(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
+    Header feed = record.headers().lastHeader("defradb.feedId");
+    if (record.value() != null || feed == null) {
+      return null;
+    }
+    long seq = number(record, "defradb.seq", 0);
+    ObjectNode row = row(record, json, keyDocId(record, json), "d", text(feed), seq);
+    return new Change(row.put("__ts_ms", record.timestamp()), new Columns(EVENT_COLUMNS), false);
+  }
+
+  private static ObjectNode row(
+      ConsumerRecord<byte[], byte[]> record,
+      ObjectMapper json,
+      String docId,
+      String op,
+      String feed,
+      long seq) {
+    Header group = record.headers().lastHeader("defradb.group");
+    String partial = record.headers().lastHeader("defradb.partial") == null ? "" : "/";
+    return json.createObjectNode()
+        .put(DOC_ID, docId)
+        .put("__op", op)
+        .put("__seq", number(record, "defradb.asOf", seq))
+        .put("__feed", (group == null ? partial : text(group) + "/") + feed)
+        .put("__offset", record.offset());
+  }
+
+  private static long number(ConsumerRecord<byte[], byte[]> record, String name, long fallback) {
+    Header header = record.headers().lastHeader(name);
+    try {
+      return header == null ? fallback : Long.parseLong(text(header));
+    } catch (NumberFormatException e) {
+      throw unreadable(record, e);
+    }
   }
 
   /** Returns the fields of an image whose values the source has left out. */

@@ -1,5 +1,6 @@
 package io.defradb.lake;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +57,10 @@ final class Changelog implements AutoCloseable {
   private long first;
   private long rows;
   private @Nullable Columns columns;
+
+  /** The document of the last record, if that was a delete. */
+  private @Nullable JsonNode lastDocId;
+
   private @Nullable BufferedWriter gathered;
   private @Nullable Map<String, String> typesInFiles;
 
@@ -83,6 +89,20 @@ final class Changelog implements AutoCloseable {
   /** Returns the number of collected rows that are not in a file yet. */
   long waiting() {
     return rows;
+  }
+
+  /**
+   * Adds the row of a record. A tombstone gets a row only after a gap, where compaction may have
+   * removed its delete event.
+   */
+  void add(ConsumerRecord<byte[], byte[]> record) throws IOException, SQLException {
+    Change change = Change.of(record, json);
+    if (change == null && record.offset() > next) {
+      Change delete = Change.ofTombstone(record, json);
+      change = delete == null || delete.row().path(Change.DOC_ID).equals(lastDocId) ? null : delete;
+    }
+    lastDocId = change == null || !change.isDelete() ? null : change.row().path(Change.DOC_ID);
+    add(record.offset(), change);
   }
 
   /** Adds the row of the record at {@code offset}. {@code change} is null if it has none. */

@@ -190,7 +190,8 @@ final class Lake implements AutoCloseable {
         OVER (PARTITION BY "_docID" ORDER BY "last time" DESC, __offset DESC))
     SELECT * EXCLUDE (__op, __seq, __feed, __cid, __height, __schema, __ts_ms, __offset,
       __partition, "last time") FROM "last feed"
-    QUALIFY row_number() OVER (PARTITION BY "_docID" ORDER BY __seq DESC, __offset DESC) = 1
+    QUALIFY row_number() OVER (PARTITION BY "_docID"
+        ORDER BY __seq DESC, __ts_ms DESC, __offset DESC) = 1
       AND __op <> 'd'
     """
         .formatted(changes, Sql.text(replacingFeed));

@@ -95,7 +95,7 @@ final class LakeWriter implements AutoCloseable {
       }
       for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
         Changelog changelog = changelog(new TopicPartition(record.topic(), record.partition()));
-        changelog.add(record.offset(), Change.of(record, json));
+        changelog.add(record);
         if (changelog.waiting() >= rowsMax) {
           changelog.finish();
         }

@@ -71,6 +71,46 @@ class LakeTest {
   }
 
   @Test
+  void givenADocumentThatASnapshotShowsAgain_whenQueried_thenItIsThere() throws Exception {
+    write(
+        0,
+        event("d", 5, "f", "a", fields(NAME), "{\"name\":\"Ann\"}"),
+        event("r", 1, "f", "a", fields(NAME), "{\"name\":\"Ann\"}").put("asOf", "9"));
+
+    try (Lake open = Lake.open(lake)) {
+      assertThat(Answers.documents(open, "User")).hasSize(1);
+    }
+  }
+
+  @Test
+  void givenACompactedTopic_whenOnlyATombstoneIsLeft_thenItAloneGetsARow() throws Exception {
+    write(
+        0,
+        event("c", 1, "f", "a", fields(NAME), "{\"name\":\"Ann\"}"),
+        event("d", 2, "f", "b", fields(NAME), "{\"name\":\"Bob\"}"));
+    try (Connection duck = Lake.memory();
+        var changelog = new Changelog(lake.resolve("User/__partition=0"), duck, json)) {
+      changelog.add(tombstone(2, "b"));
+      changelog.add(tombstone(4, "a"));
+      changelog.finish();
+    }
+
+    try (Lake open = Lake.open(lake)) {
+      assertThat(Answers.documents(open, "User")).isEmpty();
+      assertThat(Answers.query(open, "SELECT count(*) FROM User_changes").get(1))
+          .containsExactly("3");
+    }
+  }
+
+  private static ConsumerRecord<byte[], byte[]> tombstone(long offset, String docId) {
+    byte[] key = ("{\"docID\":\"" + docId + "\"}").getBytes(StandardCharsets.UTF_8);
+    var record = new ConsumerRecord<byte[], byte[]>("defradb.User", 0, offset, key, null);
+    record.headers().add("defradb.feedId", "f".getBytes(StandardCharsets.UTF_8));
+    record.headers().add("defradb.seq", Long.toString(offset).getBytes(StandardCharsets.UTF_8));
+    return record;
+  }
+
+  @Test
   void givenValuesThatTheSourceHasLeftOut_whenQueried_thenTheirRowsNameThem() throws Exception {
     write(0, event("c", 1, "f", "a", fields(NAME), "{\"name\":null}"));
     write(
@@ -338,7 +378,7 @@ class LakeTest {
   private Change change(long offset, ObjectNode event) throws Exception {
     var record =
         new ConsumerRecord<>("defradb.User", 0, offset, new byte[0], json.writeValueAsBytes(event));
-    for (String header : List.of("group", "claim")) {
+    for (String header : List.of("group", "claim", "asOf")) {
       if (event.has(header)) {
         record
             .headers()

@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param docId from the event itself, because the record's key may be another field's value
  * @param op {@code c}, {@code u}, {@code d}, or {@code r} for a document of a snapshot
- * @param seq log position in the node; grows with every commit
+ * @param seq the position in the node's log as of which the event shows the document
  * @param feedId the feed that {@code seq} belongs to; changes if a node starts with a new store
  * @param millis time at which the connector wrote it
  * @param schemaVersion the collection version of {@code after}
@@ -65,12 +65,12 @@ public record ChangeEvent(
     return new ChangeEvent(
         source.path("docID").asText(),
         envelope.path("op").asText(),
-        source.path("seq").asLong(),
+        value.path(EventHeadersProcessor.AS_OF).asLong(source.path("seq").asLong()),
         source.path("feedId").asText(),
         envelope.path("ts_ms").asLong(),
         source.path("schemaVersion").asText(),
         envelope.path("after"),
-        leftOut(value.path(OmittedFieldsProcessor.CLAIM).asText("")));
+        leftOut(value.path(EventHeadersProcessor.CLAIM).asText("")));
   }
 
   /** Parses the names of omitted fields, such as {@code after.photo,before.photo}. */

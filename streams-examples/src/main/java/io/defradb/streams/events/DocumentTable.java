@@ -21,16 +21,18 @@ import org.jspecify.annotations.Nullable;
  * events of a DefraDB collection. Examples that need documents and not commits start from it.
  *
  * <p>Repeated and late events change nothing, because a row contains its {@code seq}. Deleted
- * documents stay as marked rows, so that an older update cannot restore them; a reused key creates
- * a new document with its own DocID. An event of another feed is applied if it was written later,
- * and restores a deleted document only if it contains the document. Between hubs, the topic's order
- * decides. Values omitted from a large event stay unchanged.
+ * documents stay as marked rows, so that an older update cannot restore them. A document returns
+ * with a later create or snapshot, as when it enters the source's filter again. An event of another
+ * feed is applied if it was written later, and restores a deleted document only if it contains the
+ * document. Between hubs, the topic's order decides. Values omitted from a large event stay
+ * unchanged.
  */
 public final class DocumentTable {
   private static final String SEQ = "seq";
   private static final String FEED = "feedId";
   private static final String MILLIS = "ts_ms";
   private static final String VERSION = "schemaVersion";
+  private static final String MAY_RETURN = "mayReturn";
   private static final String DOCUMENT = "document";
 
   private DocumentTable() {}
@@ -46,8 +48,8 @@ public final class DocumentTable {
     KStream<String, JsonNode> byDocId =
         builder.stream(events, Consumed.with(json, json))
             // The explicit name keeps the generated names of later stores stable.
-            .processValues(OmittedFieldsProcessor::new, Named.as("left-out-values"))
-            .filter((key, value) -> value != null) // tombstones only repeat the delete event
+            .processValues(EventHeadersProcessor::new, Named.as("left-out-values"))
+            .filter((key, value) -> value != null)
             .selectKey((key, value) -> ChangeEvent.parse(value).docId());
     return byDocId
         .groupByKey(Grouped.with("by-docid", Serdes.String(), json))
@@ -81,7 +83,7 @@ public final class DocumentTable {
     }
     ChangeEvent event = ChangeEvent.parse(value);
     boolean isOfOtherHub =
-        value.has(OmittedFieldsProcessor.GROUP) && !row.path(FEED).asText().equals(event.feedId());
+        value.has(EventHeadersProcessor.GROUP) && !row.path(FEED).asText().equals(event.feedId());
     if (!row.isEmpty() && !isOfOtherHub && !isNewer(event, row)) {
       return row;
     }
@@ -92,16 +94,21 @@ public final class DocumentTable {
     newer.put(VERSION, event.schemaVersion());
     if (!event.isDelete()) {
       newer.set(DOCUMENT, event.document(row.path(DOCUMENT)));
+    } else if (value.has(EventHeadersProcessor.AS_OF)) {
+      newer.put(MAY_RETURN, true); // Compaction can remove the create with which it returns.
     }
     return newer;
   }
 
   private static boolean isNewer(ChangeEvent event, JsonNode row) {
-    boolean isDeleted = !row.has(DOCUMENT);
-    if (row.path(FEED).asText().equals(event.feedId())) {
-      return !isDeleted && event.seq() > row.path(SEQ).asLong();
+    boolean isRead = event.op().equals("r");
+    boolean isPossible =
+        row.has(DOCUMENT) || row.has(MAY_RETURN) || isRead || event.op().equals("c");
+    boolean isLater = event.millis() >= row.path(MILLIS).asLong();
+    if (!row.path(FEED).asText().equals(event.feedId())) {
+      return isPossible && isLater;
     }
-    boolean isThere = event.op().equals("r") || event.op().equals("c");
-    return event.millis() >= row.path(MILLIS).asLong() && (!isDeleted || isThere);
+    long seq = row.path(SEQ).asLong();
+    return isPossible && (event.seq() > seq || (event.seq() == seq && isRead && isLater));
   }
 }

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.streams.fixture.Pipe;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +51,34 @@ class LatestStateTest {
     send("a", event("u", 2, "{'n':7}"));
     send("a", event("u", 5, "{'n':8}"));
     send("a", event("another feed", "u", 9, 9, "v1", "{'n':9}"));
+    assertThat(pipe.table("table")).containsEntry("a", null);
+  }
+
+  @Test
+  void givenADocumentThatTheSourceHidesAndShowsAgain_whenFolded_thenItReturns() {
+    for (String op : List.of("c", "u")) {
+      send(op, event("c", 1, "{'n':1}"));
+      pipe.send("events", key(op), event("d", 2, "{'n':1}"), "defradb.asOf", "2");
+      send(op, event(op, 3, "{'n':3}"));
+    }
+
+    assertThat(pipe.table("table").values()).containsExactly(json("{'n':3}"), json("{'n':3}"));
+  }
+
+  @Test
+  void givenASnapshotOfAnUnchangedDocument_whenFolded_thenItsValuesWin() {
+    send("a", event("c", 1, "{'n':null}"));
+    pipe.send("events", key("a"), event("r", 1, "{'n':1}"), "defradb.asOf", "9");
+    send("a", event("u", 8, "{'n':8}"));
+
+    assertThat(pipe.table("table")).containsEntry("a", json("{'n':1}"));
+  }
+
+  @Test
+  void givenACompactedTopic_whenOnlyATombstoneIsLeft_thenTheDocumentIsDeleted() {
+    send("a", event("f", "c", 1, 1, "v1", "{'n':1}"));
+    pipe.sendTombstone("events", key("a"), "f", 2);
+
     assertThat(pipe.table("table")).containsEntry("a", null);
   }
 

@@ -4,24 +4,27 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
-import org.apache.kafka.common.header.Header;
+import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.streams.processor.api.ContextualFixedKeyProcessor;
 import org.apache.kafka.streams.processor.api.FixedKeyRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kafka Streams processor that copies into a change event the names of the fields that the source
- * connector omitted because the event was too large. It also copies the hub group. Both come from
- * headers, which aggregations cannot read. For the same reason, it turns both records of an erasure
- * into marked delete events.
+ * A Kafka Streams processor that copies the connector's headers into a change event, because
+ * aggregations cannot read headers. It also turns tombstones into delete events, because compaction
+ * may have removed the events before them.
  */
-final class OmittedFieldsProcessor
+final class EventHeadersProcessor
     extends ContextualFixedKeyProcessor<JsonNode, JsonNode, JsonNode> {
   /** The name of the header and of the member. */
   static final String CLAIM = "defradb.claim";
 
   /** The header and member of events whose topic can have the feeds of several hubs. */
   static final String GROUP = "defradb.group";
+
+  /** The header and member with the position as of which a snapshot has read a document. */
+  static final String AS_OF = "defradb.asOf";
 
   @Override
   public void process(FixedKeyRecord<JsonNode, JsonNode> record) {
@@ -32,21 +35,38 @@ final class OmittedFieldsProcessor
       context().forward(record.withValue(erasure(record)));
       return;
     }
-    Header claim = record.headers().lastHeader(CLAIM);
-    Header group = record.headers().lastHeader(GROUP);
-    if ((claim == null && group == null) || !(record.value() instanceof ObjectNode event)) {
+    JsonNode value = record.value() == null ? deletion(record) : record.value();
+    if (!(value instanceof ObjectNode event)) {
       context().forward(record);
       return;
     }
-    ObjectNode claimed = JsonNodeFactory.instance.objectNode();
-    claimed.setAll(event);
-    if (claim != null) {
-      claimed.put(CLAIM, new String(claim.value(), StandardCharsets.UTF_8));
+    ObjectNode copy = JsonNodeFactory.instance.objectNode();
+    copy.setAll(event);
+    for (String name : List.of(CLAIM, GROUP, AS_OF)) {
+      header(record, name).ifPresent(text -> copy.put(name, text));
     }
-    if (group != null) {
-      claimed.put(GROUP, true);
+    context().forward(record.withValue(copy));
+  }
+
+  private static Optional<String> header(FixedKeyRecord<?, ?> record, String name) {
+    return Optional.ofNullable(record.headers().lastHeader(name))
+        .map(it -> it.value() == null ? "" : new String(it.value(), StandardCharsets.UTF_8));
+  }
+
+  /** Returns null for a tombstone that does not name its feed, such as a snapshot's marker. */
+  private static @Nullable JsonNode deletion(FixedKeyRecord<JsonNode, JsonNode> record) {
+    Optional<String> feed = header(record, "defradb.feedId");
+    if (feed.isEmpty() || record.key() == null) {
+      return null;
     }
-    context().forward(record.withValue(claimed));
+    ObjectNode event =
+        JsonNodeFactory.instance.objectNode().put("op", "d").put("ts_ms", record.timestamp());
+    event
+        .putObject("source")
+        .put("docID", ChangeEvent.docId(record.key()))
+        .put("feedId", feed.get())
+        .put("seq", header(record, "defradb.seq").orElse("0"));
+    return event;
   }
 
   /** Returns null for a tombstone whose key is not the DocID. */
