@@ -13,11 +13,8 @@ import io.defradb.connect.source.record.RowReader;
 import io.defradb.connect.source.record.SchemaChangeEvents;
 import io.defradb.connect.source.record.VersionSchemas;
 import io.defradb.connect.source.settings.SourceSettings;
-import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
 import io.defradb.connect.source.snapshot.IncrementalSnapshots;
-import io.defradb.connect.source.snapshot.InitialSnapshots;
-import io.defradb.connect.source.snapshot.PartitionSnapshot;
 import io.defradb.connect.source.snapshot.SnapshotProgress;
 import io.defradb.connect.source.stream.AuxiliaryEvents;
 import io.defradb.connect.source.stream.Backoff;
@@ -30,7 +27,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -54,9 +50,9 @@ final class StartedSource implements AutoCloseable {
   private final SourceSettings settings;
   private final KafkaTransactions transactions;
   private final @Nullable HubFailover failover;
-  private final Supplier<EventMapper> mappers;
+
   private final EventMapper mapper;
-  private final RowReader rows;
+
   private final RecordSizeCheck sizes;
   private final Heartbeats heartbeats;
   private final StoredOffsets offsets;
@@ -67,7 +63,7 @@ final class StartedSource implements AutoCloseable {
   private final IncrementalSnapshots incremental;
   private final List<SourcePartition> sourcePartitions;
   private final Backoff backoff;
-  private final InitialSnapshots snapshots;
+  private final SnapshotStage snapshots;
   private final ResumePlanner planner;
   private final FeedStreams streams;
   private final ProgressReporter reporter;
@@ -84,9 +80,10 @@ final class StartedSource implements AutoCloseable {
     var collectionVersionCache = new CollectionVersionCache(() -> client);
     var schemas =
         new VersionSchemas(settings, collectionVersionCache::of, collectionVersionCache::refresh);
-    this.mappers = () -> new EventMapper(settings, shards.get(0), Version.TEXT, clock, schemas);
+    Supplier<EventMapper> mappers =
+        () -> new EventMapper(settings, shards.get(0), Version.TEXT, clock, schemas);
     this.mapper = mappers.get();
-    this.rows = new RowReader(schemas);
+    var rows = new RowReader(schemas);
     this.sizes = new RecordSizeCheck(settings.producerLimit());
     this.sourcePartitions = partitions(settings, shards);
     Map<String, String> group =
@@ -103,7 +100,7 @@ final class StartedSource implements AutoCloseable {
             clock,
             names.of("management", "notifications"));
     this.snapshotProgress = new SnapshotProgress(notifications, metrics.snapshot());
-    this.snapshots = new InitialSnapshots(settings, snapshotProgress::initialInProgress);
+
     var auxiliaryEvents =
         new AuxiliaryEvents(
             settings,
@@ -151,6 +148,7 @@ final class StartedSource implements AutoCloseable {
             heartbeats,
             metrics,
             transactions);
+    this.snapshots = new SnapshotStage(settings, mappers, rows, streams, snapshotProgress, metrics);
   }
 
   private static List<SourcePartition> partitions(SourceSettings settings, List<Integer> shards) {
@@ -359,7 +357,8 @@ final class StartedSource implements AutoCloseable {
 
   private void resume(ResumePlan plan) {
     plan.streamed().forEach(streams::add);
-    plan.unread().forEach(this::addSnapshot);
+    plan.unread()
+        .forEach((partition, from) -> snapshots.add(client, planner.feed(), partition, from));
     if (snapshots.isEmpty()) {
       snapshotProgress.initialSkipped(planner.feed().id());
     }
@@ -375,19 +374,6 @@ final class StartedSource implements AutoCloseable {
         snapshots.isEmpty()
             ? new TaskPhase.Streaming()
             : new TaskPhase.SnapshotsDue(System.nanoTime() + settings.start().delay().toNanos());
-  }
-
-  private void addSnapshot(SourcePartition sourcePartition, SourceOffset.Snapshotting from) {
-    EventMapper own = mappers.get();
-    own.setFeedPartial(planner.feed().isPartial());
-    String matching =
-        settings.start().narrow(settings.filter().matching(), sourcePartition.collection());
-    snapshots.add(
-        new PartitionSnapshot(
-            client, own, rows, settings.filter().withMatching(matching), sourcePartition, from));
-    if (!from.parts().isEmpty()) {
-      LOG.info("Resuming the snapshot of {}", sourcePartition);
-    }
   }
 
   /** Plans again, as if nothing had been read. */
@@ -407,28 +393,20 @@ final class StartedSource implements AutoCloseable {
         return List.of();
       }
       phase = new TaskPhase.Snapshotting(System.nanoTime());
-      snapshotProgress.initialStarted(planner.feed().id(), snapshots.sourcePartitions());
+      snapshots.begin(planner.feed().id());
     }
-    InitialSnapshots.Batch batch = snapshots.poll(wait);
-    if (batch == null) {
+    List<SourceRecord> records = snapshots.poll(wait);
+    if (records == null) {
       return List.of();
     }
     backoff.succeeded();
     metrics.streaming().connected();
-    SourcePartition sourcePartition = batch.sourcePartition();
-    batch.records().forEach(record -> countRead(sourcePartition, record));
-    metrics.snapshot().batchRead();
-    SourceOffset.Streaming end = batch.end();
-    if (end != null) {
-      streams.add(sourcePartition, end);
-      snapshotProgress.initialDone(sourcePartition, snapshots.isEmpty());
-    }
-    transactions.endBatch(batch.records());
+    transactions.endBatch(records);
     if (snapshots.isEmpty()) {
       phase = new TaskPhase.Streaming();
       streams.open();
     }
-    return batch.records();
+    return records;
   }
 
   /**
@@ -441,15 +419,6 @@ final class StartedSource implements AutoCloseable {
       Thread.sleep(Math.min(restMillis, wait.toMillis()));
     }
     return restMillis > 0;
-  }
-
-  private void countRead(SourcePartition sourcePartition, SourceRecord record) {
-    boolean isTombstone = record.value() == null && settings.format() == OutputFormat.ENVELOPE;
-    if (!isTombstone) { // otherwise its document was already counted
-      metrics
-          .snapshot()
-          .read(sourcePartition.collection(), Objects.requireNonNull(EventMapper.docId(record)));
-    }
   }
 
   @Override

@@ -246,16 +246,14 @@ public final class Resharding {
     }
     String feed = offsetOf(former.get(0)).feedId();
     var parts = new SnapshotParts(List.of(), sent);
-    boolean isTranslated = former.stream().anyMatch(each -> offsetOf(each).isTranslated());
-    long completeAfter =
-        isWhole || begin.apply(sourcePartition) instanceof SourceOffset.Snapshotting
-            ? former.stream().mapToLong(each -> offsetOf(each).completeAfter()).max().orElseThrow()
-            : SourceOffset.INCOMPLETE;
+    Lineage lineage =
+        former.stream().map(each -> offsetOf(each).lineage()).reduce(Lineage::merge).orElseThrow();
+    if (!isWhole && !(begin.apply(sourcePartition) instanceof SourceOffset.Snapshotting)) {
+      lineage = lineage.withCompleteAfter(SourceOffset.INCOMPLETE);
+    }
     return isSnapshotLeft
-        ? new SourceOffset.Snapshotting(
-            feed, parts, "", deletedAfter, "", isTranslated, completeAfter)
-        : new SourceOffset.Streaming(
-                feed, seq, 0, parts, again, seen, "", isTranslated, completeAfter)
+        ? new SourceOffset.Snapshotting(feed, parts, "", deletedAfter, lineage)
+        : new SourceOffset.Streaming(feed, seq, 0, parts, again, seen, lineage)
             .readTo(seq, 0, seen);
   }
 

@@ -1,13 +1,10 @@
 package io.defradb.connect.source.offset;
 
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.LongUnaryOperator;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,11 +31,13 @@ public sealed interface SourceOffset {
 
   String feedId();
 
-  /**
-   * Returns the sequence number after which no document and no value was omitted; 0 = since a full
-   * snapshot.
-   */
-  long completeAfter();
+  Lineage lineage();
+
+  SourceOffset with(Lineage other);
+
+  default long completeAfter() {
+    return lineage().completeAfter();
+  }
 
   /** Returns the largest feed number that the offset contains; 0 = none. */
   long lastSeq();
@@ -46,16 +45,11 @@ public sealed interface SourceOffset {
   /** Returns the feed number up to which all deletes of sent documents have been reported. */
   long deletesReportedTo();
 
-  /**
-   * Returns the partitions with other shard counts that this one has replaced, in the format of
-   * {@link Resharding}.
-   */
-  String supersedes();
+  default String supersedes() {
+    return lineage().supersedes();
+  }
 
   SourceOffset superseding(String sourcePartitions);
-
-  /** Returns whether earlier events of the partition came from another hub. */
-  boolean isTranslated();
 
   /** Returns the offset in another hub's feed. {@code seqs} must not translate to a later state. */
   SourceOffset translated(String otherFeedId, LongUnaryOperator seqs);
@@ -94,9 +88,7 @@ public sealed interface SourceOffset {
       SnapshotParts parts,
       @Nullable String again,
       @Nullable Seen seen,
-      String supersedes,
-      boolean isTranslated,
-      long completeAfter)
+      Lineage lineage)
       implements SourceOffset {
     public Streaming(
         String feedId,
@@ -104,19 +96,8 @@ public sealed interface SourceOffset {
         int index,
         SnapshotParts parts,
         @Nullable String again,
-        @Nullable Seen seen,
-        String supersedes) {
-      this(feedId, seq, index, parts, again, seen, supersedes, false, INCOMPLETE);
-    }
-
-    public Streaming(
-        String feedId,
-        long seq,
-        int index,
-        SnapshotParts parts,
-        @Nullable String again,
         @Nullable Seen seen) {
-      this(feedId, seq, index, parts, again, seen, "");
+      this(feedId, seq, index, parts, again, seen, Lineage.NONE);
     }
 
     public Streaming(String feedId, long seq, int index, SnapshotParts parts) {
@@ -127,23 +108,25 @@ public sealed interface SourceOffset {
     public Streaming readTo(long seq, int index, @Nullable Seen seen) {
       boolean isPast = parts.isEmpty() || seq >= parts.lastSeq();
       SnapshotParts left = isPast ? SnapshotParts.NONE : parts;
-      return new Streaming(
-          feedId, seq, index, left, again, seen, supersedes, isTranslated, completeAfter);
+      return new Streaming(feedId, seq, index, left, again, seen, lineage);
     }
 
     public Streaming withCompleteAfter(long after) {
-      return new Streaming(feedId, seq, index, parts, again, seen, supersedes, isTranslated, after);
+      return with(lineage.withCompleteAfter(after));
+    }
+
+    @Override
+    public Streaming with(Lineage other) {
+      return new Streaming(feedId, seq, index, parts, again, seen, other);
     }
 
     public Streaming withIncremental(@Nullable String position) {
-      return new Streaming(
-          feedId, seq, index, parts, position, seen, supersedes, isTranslated, completeAfter);
+      return new Streaming(feedId, seq, index, parts, position, seen, lineage);
     }
 
     @Override
     public Streaming superseding(String sourcePartitions) {
-      return new Streaming(
-          feedId, seq, index, parts, again, seen, sourcePartitions, isTranslated, completeAfter);
+      return with(lineage.superseding(sourcePartitions));
     }
 
     @Override
@@ -158,8 +141,7 @@ public sealed interface SourceOffset {
 
     @Override
     public Streaming inFeed(String otherFeedId) {
-      return new Streaming(
-          otherFeedId, seq, index, parts, again, seen, supersedes, isTranslated, completeAfter);
+      return new Streaming(otherFeedId, seq, index, parts, again, seen, lineage);
     }
 
     @Override
@@ -171,9 +153,7 @@ public sealed interface SourceOffset {
           parts.map(seqs),
           again,
           null,
-          supersedes,
-          true,
-          completeAfter == 0 ? 0 : INCOMPLETE);
+          lineage.translated());
     }
 
     @Override
@@ -213,25 +193,10 @@ public sealed interface SourceOffset {
    *     partition
    */
   record Snapshotting(
-      String feedId,
-      SnapshotParts parts,
-      String lastDocId,
-      long deletedAfter,
-      String supersedes,
-      boolean isTranslated,
-      long completeAfter)
+      String feedId, SnapshotParts parts, String lastDocId, long deletedAfter, Lineage lineage)
       implements SourceOffset {
-    public Snapshotting(
-        String feedId,
-        SnapshotParts parts,
-        String lastDocId,
-        long deletedAfter,
-        String supersedes) {
-      this(feedId, parts, lastDocId, deletedAfter, supersedes, false, INCOMPLETE);
-    }
-
     public Snapshotting(String feedId, SnapshotParts parts, String lastDocId, long deletedAfter) {
-      this(feedId, parts, lastDocId, deletedAfter, "");
+      this(feedId, parts, lastDocId, deletedAfter, Lineage.NONE);
     }
 
     /** Returns a snapshot that has not begun. */
@@ -245,20 +210,22 @@ public sealed interface SourceOffset {
     }
 
     public Snapshotting withCompleteAfter(long after) {
-      return new Snapshotting(
-          feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated, after);
+      return with(lineage.withCompleteAfter(after));
+    }
+
+    @Override
+    public Snapshotting with(Lineage other) {
+      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, other);
     }
 
     /** Returns a later position in the same snapshot. */
     public Snapshotting readTo(SnapshotParts parts, String lastDocId) {
-      return new Snapshotting(
-          feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated, completeAfter);
+      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, lineage);
     }
 
     /** Returns the feed position at which streaming begins after the snapshot. */
     public Streaming end(SnapshotParts parts) {
-      return new Streaming(
-          feedId, parts.firstSeq(), 0, parts, null, null, supersedes, isTranslated, completeAfter);
+      return new Streaming(feedId, parts.firstSeq(), 0, parts, null, null, lineage);
     }
 
     /** Returns the feed number after which the rest of the snapshot must report deletes. */
@@ -269,8 +236,7 @@ public sealed interface SourceOffset {
 
     @Override
     public Snapshotting superseding(String sourcePartitions) {
-      return new Snapshotting(
-          feedId, parts, lastDocId, deletedAfter, sourcePartitions, isTranslated, completeAfter);
+      return with(lineage.superseding(sourcePartitions));
     }
 
     @Override
@@ -280,21 +246,14 @@ public sealed interface SourceOffset {
 
     @Override
     public Snapshotting inFeed(String otherFeedId) {
-      return new Snapshotting(
-          otherFeedId, parts, lastDocId, deletedAfter, supersedes, isTranslated, completeAfter);
+      return new Snapshotting(otherFeedId, parts, lastDocId, deletedAfter, lineage);
     }
 
     @Override
     public Snapshotting translated(String otherFeedId, LongUnaryOperator seqs) {
       long deleted = deletedAfter == Long.MAX_VALUE ? deletedAfter : seqs.applyAsLong(deletedAfter);
       return new Snapshotting(
-          otherFeedId,
-          parts.map(seqs),
-          lastDocId,
-          deleted,
-          supersedes,
-          true,
-          completeAfter == 0 ? 0 : INCOMPLETE);
+          otherFeedId, parts.map(seqs), lastDocId, deleted, lineage.translated());
     }
 
     @Override
@@ -319,27 +278,7 @@ public sealed interface SourceOffset {
     if (!parts.former().isEmpty()) {
       map.put(FORMER, FormerShard.toText(parts.former()));
     }
-    if (!offset.supersedes().isEmpty()) {
-      map.put(SUPERSEDES, offset.supersedes());
-    }
-    if (offset.isTranslated()) {
-      map.put(TRANSLATED, true);
-    }
-    if (offset.completeAfter() != INCOMPLETE) {
-      map.put(COMPLETE_AFTER, offset.completeAfter() + checksum(map));
-    }
-  }
-
-  /**
-   * Returns a suffix that ties {@link #completeAfter} to its position, so that it is void in an
-   * offset that an operator has altered.
-   */
-  private static String checksum(Map<String, ?> map) {
-    var crc = new CRC32();
-    for (String key : List.of(FEED_ID, SEQ, INDEX, PARTS, LAST_DOC_ID, FORMER)) {
-      crc.update((map.get(key) + "/").getBytes(StandardCharsets.UTF_8));
-    }
-    return "@" + Long.toHexString(crc.getValue());
+    offset.lineage().addTo(map);
   }
 
   /**
@@ -358,12 +297,7 @@ public sealed interface SourceOffset {
     if (map.get(FORMER) instanceof String text) {
       parts = new SnapshotParts(parts.parts(), FormerShard.parse(text));
     }
-    String supersedes = map.get(SUPERSEDES) instanceof String text ? text : "";
-    boolean isTranslated = Boolean.TRUE.equals(map.get(TRANSLATED));
-    long completeAfter =
-        map.get(COMPLETE_AFTER) instanceof String text && text.endsWith(checksum(map))
-            ? Long.parseLong(text.substring(0, text.indexOf('@')))
-            : INCOMPLETE;
+    Lineage lineage = Lineage.parse(map);
     if (map.get(LAST_DOC_ID) instanceof String lastDocId) {
       if (parts.isEmpty()) {
         throw new IllegalArgumentException(
@@ -371,8 +305,7 @@ public sealed interface SourceOffset {
       }
       long deletedAfter =
           map.get(DELETED_AFTER) instanceof Number number ? number.longValue() : Long.MAX_VALUE;
-      return new Snapshotting(
-          feedId, parts, lastDocId, deletedAfter, supersedes, isTranslated, completeAfter);
+      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, lineage);
     }
     if (map.get(SEQ) instanceof Number seq && seq.longValue() >= 0) {
       int index = map.get(INDEX) instanceof Number number ? number.intValue() : 0;
@@ -381,16 +314,7 @@ public sealed interface SourceOffset {
           map.get(SEEN_SEQ) instanceof Number seenSeq && map.get(SEEN_TIME) instanceof Number micros
               ? new Seen(seenSeq.longValue(), micros.longValue())
               : null;
-      return new Streaming(
-          feedId,
-          seq.longValue(),
-          index,
-          parts,
-          again,
-          seen,
-          supersedes,
-          isTranslated,
-          completeAfter);
+      return new Streaming(feedId, seq.longValue(), index, parts, again, seen, lineage);
     }
     throw new IllegalArgumentException("an offset has a seq, which is a number of 0 or more");
   }

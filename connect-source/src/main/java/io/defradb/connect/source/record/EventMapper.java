@@ -328,7 +328,7 @@ public final class EventMapper {
     if (isFeedPartial) {
       headers.addBoolean(PARTIAL, true);
     }
-    if (settings.isOneOfMany() || offset.isTranslated()) {
+    if (settings.isOneOfMany() || offset.lineage().isTranslated()) {
       headers.addString(GROUP, settings.group());
     }
     if (settings.eventFormat().areHeadersExtended()) {
