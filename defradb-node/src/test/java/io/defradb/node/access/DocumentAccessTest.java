@@ -481,6 +481,32 @@ class DocumentAccessTest {
   }
 
   @Test
+  void givenTransitions_whenRightsChange_thenOnlyTheActorSeesTheDocumentComeAndGo()
+      throws Exception {
+    String path = "/api/v0/changes?kinds=access&include=after,transitions";
+    grant("reader", bob.did());
+    JsonNode granted = JSON.readTree(bob.sendRequest(node, "GET", path, "").body()).path("results");
+    assertThat(granted.findValuesAsText("title")).containsExactly("secret");
+    assertThat(granted.at("/0/cid").asText()).isEqualTo(cid());
+    assertThat(ann.sendRequest(node, "GET", path, "").body()).doesNotContain(docId);
+    assertThat(ann.sendRequest(node, "GET", "/api/v0/changes?kinds=access", "").body())
+        .contains(docId)
+        .doesNotContain(bob.did());
+
+    ann.graphql(node, "mutation{update_Book(input:{pages:8}){_docID}}");
+    assertThat(bob.sendRequest(node, "GET", path, "").body())
+        .as("the update shows the document")
+        .doesNotContain(docId);
+
+    ann.sendRequest(
+        node, "DELETE", "/api/v0/acp/document/relationship", wanted("reader", bob.did()));
+    JsonNode revoked = JSON.readTree(bob.sendRequest(node, "GET", path, "").body()).path("results");
+    assertThat(revoked.findValuesAsText("op")).containsExactly("delete");
+    assertThat(revoked.toString()).contains(docId).doesNotContain("secret");
+    assertThat(Person.NOBODY.sendRequest(node, "GET", path, "").body()).doesNotContain(docId);
+  }
+
+  @Test
   void givenATokenForAnotherNode_whenUsed_thenItIsForbidden() throws Exception {
     String host = "127.0.0.1:" + node.httpAddress().getPort();
     var answer = ann.sendRequest(host, "another.example:9181", "GET", "/api/v0/schema", "");

@@ -9,6 +9,7 @@ import io.defradb.schema.CollectionVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,11 @@ public final class RightsStore {
      * Reports a change.
      *
      * @param isOwnerReplaced whether the document was closed, or had another owner
+     * @param revoked the actors that have lost a relationship or the ownership; {@code *} for
+     *     everyone
      */
-    void changed(CollectionVersion collection, DocId docId, boolean isOwnerReplaced);
+    void changed(
+        CollectionVersion collection, DocId docId, boolean isOwnerReplaced, List<String> revoked);
   }
 
   /**
@@ -159,10 +163,19 @@ public final class RightsStore {
     old.keySet().forEach(key -> states.putIfAbsent(key, RelationshipState.ABSENT));
     states.entrySet().removeAll(old.entrySet());
     states.forEach((key, state) -> putRelationship(document, key, state, rights.owner()));
-    listener.changed(
-        collection,
-        docId,
-        before != null && !before.owner.isEmpty() && !before.owner.equals(after.owner));
+    List<String> revoked = new ArrayList<>();
+    old.forEach(
+        (key, state) -> {
+          if (state.isGranted() && !states.getOrDefault(key, state).isGranted()) {
+            revoked.add(key.actor());
+          }
+        });
+    boolean isOwnerReplaced = false;
+    if (before != null && !before.owner.isEmpty() && !before.owner.equals(after.owner)) {
+      isOwnerReplaced = true;
+      revoked.add(before.isPublic() ? "*" : before.owner);
+    }
+    listener.changed(collection, docId, isOwnerReplaced, revoked);
   }
 
   /** Records that an authority has sent rights that do not change the given current ones. */

@@ -65,7 +65,11 @@ public interface LocalState {
     /** The last batch of each client that writes offline. */
     CLIENT_RECEIPT(44),
     /** The accepted writes that are withheld or lost. */
-    ACCOUNT(45);
+    ACCOUNT(45),
+    /** The topics in which source connectors have published each collection. */
+    PUBLICATION(50),
+    /** The number of version switches of each collection that have changed its documents. */
+    VERSION_SWITCH(51);
 
     private final int number;
 

@@ -1,13 +1,16 @@
 package io.defradb.http.endpoint.changes;
 
+import io.defradb.db.feed.CollectionInfo;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedInfo;
+import io.defradb.db.feed.Publication;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -20,8 +23,11 @@ final class FeedInfoEndpoint implements Endpoint {
       {"type":"object","properties":{"feedId":{"type":"string"},"oldestSeq":{"type":"integer"},
       "newestSeq":{"type":"integer"},"oldestImageSeq":{"type":"integer"},
       "restoredFrom":{"type":"object","additionalProperties":{"type":"integer"}},
-      "time":{"type":"string"}}}\
+      "collections":{"type":"object"},"time":{"type":"string"}}}\
       """;
+
+  private static final String STRING = "{\"type\":\"string\"}";
+  private static final int NAMES_MAX = 1000;
 
   private final Feed feed;
 
@@ -37,12 +43,19 @@ final class FeedInfoEndpoint implements Endpoint {
             "changes_info",
             "changes",
             "Describe the feed and its available entries")
+        .query("collections", "names of collections to describe, separated by commas", STRING)
+        .query("connector", "the source connector whose publications of them are listed", STRING)
         .answers(ANSWER_SCHEMA)
         .codedErrors();
   }
 
   @Override
   public Response handle(HttpCall call) {
+    var parameters = new Parameters(call);
+    List<String> names = parameters.list("collections", NAMES_MAX);
+    // The collections are read first, so that newestSeq includes the changes that they show.
+    List<CollectionInfo> collections =
+        names.isEmpty() ? List.of() : feed.collections(names, call.principal());
     FeedInfo info = feed.info();
     var json = new JsonWriter().beginObject();
     json.name("feedId").string(info.feedId()).name("oldestSeq").number(info.oldestSeq());
@@ -54,6 +67,33 @@ final class FeedInfoEndpoint implements Endpoint {
       origins.forEach((feedId, seq) -> json.name(feedId).number(seq));
       json.endObject();
     }
+    if (!names.isEmpty()) {
+      json.name("collections").beginObject();
+      collections.forEach(collection -> write(json, collection, parameters.text("connector", "")));
+      json.endObject();
+    }
     return Response.json(json.name("time").string(info.time().toString()).endObject());
+  }
+
+  private static void write(JsonWriter json, CollectionInfo collection, String connector) {
+    json.name(collection.name()).beginObject().name("exists").bool(collection.exists());
+    json.name("evicts").bool(collection.evicts());
+    json.name("hidesDocuments").bool(collection.hidesDocuments());
+    json.name("hidesFields").bool(collection.hidesFields());
+    json.name("removals").string(collection.removals());
+    json.name("versionSwitches").number(collection.versionSwitches());
+    json.name("publications").beginArray();
+    for (Publication publication : collection.publications()) {
+      if (publication.connector().equals(connector)) {
+        json.beginObject().name("topic").string(publication.topic());
+        json.name("derivedFeeds")
+            .string(publication.derivedFeeds())
+            .name("erasedThrough")
+            .beginArray();
+        publication.erasedThrough().forEach(seq -> json.number(seq));
+        json.endArray().endObject();
+      }
+    }
+    json.endArray().endObject();
   }
 }

@@ -6,6 +6,7 @@ import io.defradb.db.feed.Deliveries.Delivered;
 import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedGoneException;
+import io.defradb.db.feed.Publication;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -20,7 +21,10 @@ import io.defradb.json.JsonType;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -41,7 +45,14 @@ final class PutConsumerEndpoint implements Endpoint {
               JsonShape.of("http.delivered")
                   .integer("afterSeq")
                   .integer("throughSeq")
-                  .text("obstacle"));
+                  .text("obstacle")
+                  .object(
+                      "publication",
+                      JsonShape.of("http.publication")
+                          .text("topic")
+                          .text("obstacle")
+                          .text("derivedFeeds")
+                          .with("erasedThrough", new JsonType.ListOf(JsonType.Simple.INTEGER))));
   private static final JsonShape SHAPE =
       JsonShape.of("http.consumerRequest")
           .text("feedId")
@@ -90,6 +101,9 @@ final class PutConsumerEndpoint implements Endpoint {
               Duration.ofSeconds(number(body, "ttlSeconds")),
               report,
               delivery == null ? new Feed.Start.After(0) : read(delivery));
+      if (delivery != null && report != null) {
+        feed.notePublications(publications(delivery, report, feedConsumer.seq()));
+      }
       return Response.json(ListConsumersEndpoint.write(new JsonWriter(), feedConsumer, feed));
     } catch (FeedGoneException gone) {
       return GoneResponse.of(gone);
@@ -111,6 +125,39 @@ final class PutConsumerEndpoint implements Endpoint {
                     number(range, "afterSeq"),
                     number(range, "throughSeq"),
                     range.text("obstacle"))));
+  }
+
+  /** Parses the publications. A new one waits only for the erasures after {@code seq}. */
+  private static List<Publication> publications(
+      JsonMembers delivery, DeliveryReport report, long seq) {
+    List<Publication> publications = new ArrayList<>();
+    delivery
+        .map("collections", range -> new JsonMembers(range.get("publication")))
+        .forEach(
+            (collection, given) -> {
+              if (!given.isSet("topic")) {
+                return;
+              }
+              List<Long> positions = new ArrayList<>();
+              given.get("erasedThrough").forEach(position -> positions.add(position.asLong()));
+              if (positions.size() != report.shardCount()
+                  || Collections.min(positions) < Publication.UNPUBLISHED) {
+                throw new DefraException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "erasedThrough must have a position, or -1, for each shard");
+              }
+              publications.add(
+                  new Publication(
+                      collection,
+                      report.connector(),
+                      given.text("topic"),
+                      given.text("obstacle"),
+                      given.text("derivedFeeds"),
+                      positions,
+                      seq,
+                      false));
+            });
+    return publications;
   }
 
   /** Returns -1, which a report rejects, for anything but an integer of 32 bits. */

@@ -114,7 +114,9 @@ final class ReadChangesEndpoint implements Endpoint {
             "full, or brief = without collectionID, fields, height, heads, origin, signer and user",
             STRING)
         .query(
-            "include", "any of before, after, delta, block, fields, signature, conflicts", STRING)
+            "include",
+            "any of before, after, delta, block, fields, signature, conflicts, transitions",
+            STRING)
         .answers(ANSWER_SCHEMA)
         .codedErrors();
   }

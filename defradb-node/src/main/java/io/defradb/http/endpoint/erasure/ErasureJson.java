@@ -23,7 +23,8 @@ final class ErasureJson {
       "documents":{"type":"integer"},"time":{"type":"string"},"signer":{"type":"string"},
       "complete":{"type":"boolean"},"states":{"type":"object"},
       "nodes":{"type":"array","items":{"type":"object"}},
-      "consumers":{"type":"array","items":{"type":"object"}}}}\
+      "consumers":{"type":"array","items":{"type":"object"}},
+      "topics":{"type":"array","items":{"type":"object"}},"tables":{"type":"string"}}}\
       """;
   static final String ORDER =
       """
@@ -84,8 +85,28 @@ final class ErasureJson {
                       .bool(hasRead)
                       .endObject());
       json.endArray();
+      topics(json, status.topics());
     }
     return json.endObject();
+  }
+
+  private static void topics(JsonWriter json, List<ErasureStatus.Topic> topics) {
+    if (topics.isEmpty()) {
+      return;
+    }
+    json.name("topics").beginArray();
+    for (ErasureStatus.Topic topic : topics) {
+      json.beginObject().name("connector").string(topic.connector());
+      json.name("topic").string(topic.name()).name("settled").bool(topic.isSettled());
+      if (!topic.detail().isEmpty()) {
+        json.name("detail").string(topic.detail());
+      }
+      json.endObject();
+    }
+    json.endArray()
+        .name("tables")
+        .string(
+            "unknown: the node does not see whether the consumers of these topics have applied the erasure");
   }
 
   private static void node(JsonWriter json, ErasureStatus.Node node) {

@@ -154,7 +154,7 @@ class SubscriptionStreamTest {
    */
   private static Database databaseWithLog(int entries) {
     LogEntry entry =
-        LogEntry.ofAccess(new DocId("bae-1"), "v", 1, List.of(), Instant.EPOCH, Origin.LOCAL);
+        LogEntry.ofAccess(new DocId("bae-1"), "v", 1, List.of(), Instant.EPOCH, Origin.LOCAL, null);
     byte[] pack = CommitPack.encode(List.of(entry), 0, List.of(), List.of());
     var batch = new WriteBatch();
     for (int seq = 1; seq <= entries; seq++) {

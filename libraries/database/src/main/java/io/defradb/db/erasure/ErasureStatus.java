@@ -11,9 +11,14 @@ import org.jspecify.annotations.Nullable;
  * @param signer the peer ID of the node that has issued the order
  * @param nodes this node, followed by the nodes that have had the documents or may have had them
  * @param consumers the consumers of this node's change feed, and whether each has read the erasure
+ * @param topics the topics in which connectors of this node have ever published the collection
  */
 public record ErasureStatus(
-    ErasureOrder order, String signer, List<Node> nodes, SortedMap<String, Boolean> consumers) {
+    ErasureOrder order,
+    String signer,
+    List<Node> nodes,
+    SortedMap<String, Boolean> consumers,
+    List<Topic> topics) {
   /** The state of an order at one node. */
   public enum State {
     /** No file of the node has the documents, and it never accepts them again. */
@@ -47,9 +52,18 @@ public record ErasureStatus(
   public record Node(
       String peerId, String name, State state, @Nullable Instant time, String detail) {}
 
+  /**
+   * One topic of a source connector.
+   *
+   * @param isSettled whether the order no longer waits for the topic
+   * @param detail a cause and a remedy; may be empty
+   */
+  public record Topic(String connector, String name, boolean isSettled, String detail) {}
+
   /** Returns whether only forgotten nodes may have a copy, and all consumers know the erasure. */
   public boolean isComplete() {
     return !consumers.containsValue(false)
+        && topics.stream().allMatch(Topic::isSettled)
         && nodes.stream().allMatch(node -> node.state.isSettled());
   }
 }

@@ -4,6 +4,8 @@ import io.defradb.db.Transaction;
 import io.defradb.db.erasure.ErasureStatus.Node;
 import io.defradb.db.erasure.ErasureStatus.State;
 import io.defradb.db.feed.FeedConsumer;
+import io.defradb.db.feed.Publication;
+import io.defradb.db.feed.Publications;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,7 +69,18 @@ final class StatusReader {
                   node.peerId(), node.name(), State.FORGOTTEN, null, "it may still have a copy")
               : found);
     }
-    return new ErasureStatus(order, signer, nodes, consumers(order, appliedSeq));
+    String collection =
+        transaction
+            .catalog()
+            .activeById(order.collectionId())
+            .map(CollectionVersion::name)
+            .orElse(order.collection());
+    List<ErasureStatus.Topic> topics =
+        Publications.of(transaction.local(), collection).stream()
+            .filter(publication -> !publication.isReleased())
+            .map(publication -> topic(publication, appliedSeq))
+            .toList();
+    return new ErasureStatus(order, signer, nodes, consumers(collection, appliedSeq), topics);
   }
 
   private boolean isForAnotherCollection(ErasureOrder order) {
@@ -135,13 +148,27 @@ final class StatusReader {
     return new Node(node.peerId(), node.name(), state, null, node.blockingReason());
   }
 
-  private SortedMap<String, Boolean> consumers(ErasureOrder order, long seq) {
-    String collection =
-        transaction
-            .catalog()
-            .activeById(order.collectionId())
-            .map(CollectionVersion::name)
-            .orElse(order.collection());
+  private static ErasureStatus.Topic topic(Publication publication, long seq) {
+    String connector = publication.connector();
+    if (publication.hasErased(seq)) {
+      return new ErasureStatus.Topic(connector, publication.topic(), true, "");
+    }
+    String cause =
+        publication.obstacle().isEmpty()
+            ? "the connector has not published the erasure in this topic. Run it, or remove"
+            : "the erasure may miss the keys of the documents, because the connector has used "
+                + publication.obstacle()
+                + ". Remove";
+    return new ErasureStatus.Topic(
+        connector,
+        publication.topic(),
+        false,
+        cause
+            + " the records yourself and confirm that with DELETE /api/v0/changes/consumers/"
+            + connector);
+  }
+
+  private SortedMap<String, Boolean> consumers(String collection, long seq) {
     SortedMap<String, Boolean> read = new TreeMap<>();
     consumers.stream()
         .filter(consumer -> consumer.mayRead(collection))

@@ -23,8 +23,12 @@ final class EntryImages implements AutoCloseable {
   private boolean isNew;
   private boolean isFirstKnown;
   private boolean isLastKnown;
+  private @Nullable Replacement replacement;
   private @Nullable LogImage first;
   private @Nullable LogImage last;
+
+  private record Replacement(
+      @Nullable SortedMap<String, Bytes> before, @Nullable SortedMap<String, Bytes> after) {}
 
   EntryImages(LogReader log) {
     this.log = log;
@@ -39,6 +43,17 @@ final class EntryImages implements AutoCloseable {
     isNew = entry.op() == LogEntry.Op.CREATE;
     isFirstKnown = false;
     isLastKnown = false;
+    replacement = null;
+  }
+
+  /** Shows other values than the stored ones, until the next {@link #moveTo}. */
+  void replace(
+      @Nullable SortedMap<String, Bytes> before, @Nullable SortedMap<String, Bytes> after) {
+    replacement = new Replacement(before, after);
+  }
+
+  boolean areReplaced() {
+    return replacement != null;
   }
 
   /**
@@ -54,6 +69,9 @@ final class EntryImages implements AutoCloseable {
    * removed.
    */
   @Nullable SortedMap<String, Bytes> before() {
+    if (replacement != null) {
+      return replacement.before();
+    }
     LogImage image = isNew ? null : first();
     return image == null ? null : masked(image.before());
   }
@@ -63,6 +81,9 @@ final class EntryImages implements AutoCloseable {
    * removed.
    */
   @Nullable SortedMap<String, Bytes> after() {
+    if (replacement != null) {
+      return replacement.after();
+    }
     LogImage image = last();
     return image == null ? null : masked(image.after());
   }

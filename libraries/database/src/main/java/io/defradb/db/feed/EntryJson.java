@@ -70,7 +70,8 @@ final class EntryJson {
       CommitAccess access) {
     CommitReader commits = transaction.commits();
     LogEntry entry = folded.last();
-    boolean hasImages = (hasBefore || hasAfter) && entry.kind() == LogEntry.Kind.DOCUMENT;
+    boolean hasImages =
+        (hasBefore || hasAfter) && (entry.kind() == LogEntry.Kind.DOCUMENT || images.areReplaced());
     VersionFields fields =
         own != null && hasImages ? own.covering(images, transaction.catalog()) : own;
     json.reset();
@@ -85,6 +86,8 @@ final class EntryJson {
       json.name(CID).string(ErasedDocuments.cid(Objects.requireNonNull(entry.docId())).toString());
     } else if (entry.cid() != null) {
       json.name(CID).string(entry.cid().toString());
+    } else if (images.areReplaced() && !entry.heads().isEmpty()) {
+      json.name(CID).string(entry.heads().get(0).toString());
     }
     if (entry.docId() != null) {
       json.name(DOC_ID).string(entry.docId().text());
@@ -102,7 +105,7 @@ final class EntryJson {
       author(entry);
     }
     remarks(entry);
-    if (kind == LogEntry.Kind.DOCUMENT && fields != null) {
+    if ((kind == LogEntry.Kind.DOCUMENT || images.areReplaced()) && fields != null) {
       images(fields, images);
       if (parts.contains(Part.CONFLICTS)) {
         conflicts.write(folded, fields, transaction.log(), commits);
@@ -145,7 +148,7 @@ final class EntryJson {
     if (entry.signer() != null) {
       json.name("signer").string(entry.signer());
     }
-    if (entry.user() != null) {
+    if (entry.user() != null && entry.kind() != LogEntry.Kind.ACCESS) {
       json.name("user").string(entry.user());
     }
   }

@@ -296,10 +296,30 @@ public final class Feed {
     return feedConsumer;
   }
 
-  /** Removes a consumer. Does nothing if it does not exist. */
-  public void unregister(String name) {
+  /** Stores what a task of a source connector has published. */
+  public synchronized void notePublications(List<Publication> reports) {
+    if (reports.isEmpty()) {
+      return;
+    }
+    try (Transaction transaction = database.begin(Origin.LOCAL)) {
+      reports.forEach(report -> Publications.update(transaction.local(), report));
+      transaction.commit();
+    }
+  }
+
+  /** Describes those of the named collections that a principal may read. */
+  public List<CollectionInfo> collections(List<String> names, Principal principal) {
+    try (Transaction transaction = database.beginSynced()) {
+      return CollectionInfo.read(
+          transaction, names.stream().filter(principal.rights()::mayRead).toList());
+    }
+  }
+
+  /** Removes a consumer, if it exists. Erasures stop waiting for a connector of that name. */
+  public synchronized void unregister(String name) {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
       FeedConsumerStore.remove(transaction.local(), name);
+      Publications.release(transaction.local(), name, transaction.log().newestSeq());
       transaction.commit();
     }
   }

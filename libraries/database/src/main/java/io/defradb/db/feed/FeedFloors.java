@@ -56,7 +56,8 @@ public final class FeedFloors {
     }
   }
 
-  private static Map<String, Long> read(LocalState local) {
+  /** Returns the floors by collection ID. */
+  static Map<String, Long> read(LocalState local) {
     Map<String, Long> floors = new TreeMap<>();
     byte[] stored = local.get(Space.RETENTION, KEY);
     if (stored != null) {

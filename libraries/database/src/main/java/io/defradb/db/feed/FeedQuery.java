@@ -50,7 +50,9 @@ public record FeedQuery(
     BLOCK,
     FIELDS,
     SIGNATURE,
-    CONFLICTS
+    CONFLICTS,
+    /** Shows where documents enter and leave the reader's view; see {@link Transitions}. */
+    TRANSITIONS
   }
 
   /**

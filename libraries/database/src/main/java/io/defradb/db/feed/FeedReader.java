@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,7 @@ public final class FeedReader {
   private final FeedState state;
   private final FeedQuery query;
   private final Map<String, DocumentFilter.Test> tests;
+  private final boolean hasTransitions;
   private final EntryJson json;
   private final VersionFields.Cache versions = new VersionFields.Cache();
   private final String feedId;
@@ -88,6 +90,7 @@ public final class FeedReader {
     this.principal = principal;
     this.query = query;
     this.tests = tests;
+    this.hasTransitions = query.parts().contains(FeedQuery.Part.TRANSITIONS);
     this.json = new EntryJson(query.parts(), query.detail());
     this.feedId = state.feedId();
     this.readSeq = since;
@@ -211,17 +214,50 @@ public final class FeedReader {
     LogEntry last = entry.last();
     VersionFields fields = versions.find(last, transaction);
     var rights = new EntryAccess(transaction, principal);
-    if (!isVisible(last, fields, rights)) {
-      return;
+    FoldedEntry shown = null;
+    if (isVisible(last, fields, rights)) {
+      images.moveTo(entry, rights.hiddenFields(last, fields));
+      shown =
+          isSelected(last, fields, images)
+              ? asTransition(entry, fields, transaction, images)
+              : null;
+    } else if (fields != null && isRevoked(last, fields.version().name())) {
+      images.moveTo(entry, Set.of());
+      shown = new Transitions(null, images).ofRevocation(entry);
     }
-    images.moveTo(entry, rights.hiddenFields(last, fields));
-    if (isSelected(last, fields, images)) {
+    if (shown != null) {
       givenTime = last.time();
       sink.accept(
           last.seq(),
-          json.write(entry.withoutConflicts(images.hidden()), fields, transaction, images, access));
+          json.write(shown.withoutConflicts(images.hidden()), fields, transaction, images, access));
       seen++;
     }
+  }
+
+  /** Returns the entry as the reader has requested it; {@code null} if it is omitted. */
+  private @Nullable FoldedEntry asTransition(
+      FoldedEntry entry,
+      @Nullable VersionFields fields,
+      Transaction transaction,
+      EntryImages images) {
+    if (!hasTransitions || fields == null) {
+      return entry;
+    }
+    var transitions = new Transitions(tests.get(fields.version().name()), images);
+    return switch (entry.last().kind()) {
+      case DOCUMENT -> transitions.ofChange(entry);
+      case ACCESS ->
+          transitions.ofAccess(entry, transaction, principal, fields.version().collectionId());
+      default -> entry;
+    };
+  }
+
+  /** Returns whether the reader is told that it has lost a document which it may not read. */
+  private boolean isRevoked(LogEntry entry, String collection) {
+    return hasTransitions
+        && Transitions.isRevocation(entry, principal)
+        && (query.collections().isEmpty() || query.collections().contains(collection))
+        && principal.rights().mayRead(collection);
   }
 
   private boolean isVisible(LogEntry entry, @Nullable VersionFields fields, EntryAccess rights) {

@@ -122,6 +122,9 @@ public final class SnapshotReader implements AutoCloseable {
         open(segments.get(++current));
       } else if (erased != null) {
         readErased(erased, sink);
+      } else if (segments.get(current).isOfDeleted() && query.deletedAfter() >= seq) {
+        cursor.close(); // the reader asks for erasures only
+        cursor = null;
       } else {
         readDocument(cursor, sink);
       }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param isWaitingForKey whether its values cannot be decrypted on this node yet
  * @param conflicts with concurrent commits, by field
  * @param user the principal that made the commit on this node; {@code null} = anonymous, or another
- *     node
+ *     node. An ACCESS entry has its {@link RelationshipChange} instead
  */
 public record LogEntry(
     long seq,
@@ -90,8 +90,10 @@ public record LogEntry(
   }
 
   /**
-   * Creates an entry for a new read permission on a document with these {@code heads}. The sequence
+   * Creates an entry for changed permissions on a document with these {@code heads}. The sequence
    * number is assigned when the transaction commits.
+   *
+   * @param change {@code null} = unknown
    */
   public static LogEntry ofAccess(
       DocId docId,
@@ -99,7 +101,8 @@ public record LogEntry(
       long height,
       List<Cid> heads,
       Instant time,
-      Origin origin) {
+      Origin origin,
+      @Nullable RelationshipChange change) {
     return new LogEntry(
         0,
         0,
@@ -117,7 +120,8 @@ public record LogEntry(
         null,
         false,
         false,
-        List.of());
+        List.of(),
+        change == null ? null : change.toText());
   }
 
   /** Creates an entry without a commit, and without a sequence number. */

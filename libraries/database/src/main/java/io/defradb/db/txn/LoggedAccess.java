@@ -3,11 +3,12 @@ package io.defradb.db.txn;
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
+import io.defradb.db.log.RelationshipChange;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,19 +17,19 @@ import org.jspecify.annotations.Nullable;
  * its current state. Every change of a relationship is reported, so that it reaches open
  * transactions. The roles of a principal are checked before the policy.
  *
- * @param granted called with the collection and the document
- * @param revoked called with the collection and the document
+ * @param log receives each grant and revocation
  * @param changed called when a relationship is added or removed
  */
-record LoggedAccess(
-    DocumentAccess access,
-    BiConsumer<CollectionVersion, DocId> granted,
-    BiConsumer<CollectionVersion, DocId> revoked,
-    Runnable changed)
-    implements DocumentAccess {
+record LoggedAccess(DocumentAccess access, Log log, Runnable changed) implements DocumentAccess {
+  /** Writes entries to the change log. */
+  interface Log {
+    /** {@code change} is {@code null} after the revocation of a relationship that did not exist. */
+    void note(CollectionVersion collection, DocId docId, @Nullable RelationshipChange change);
+  }
+
   /** Wraps a service outside the node, which logs the changes of relationships itself. */
   static LoggedAccess external(DocumentAccess access) {
-    return new LoggedAccess(access, (collection, docId) -> {}, (collection, docId) -> {}, () -> {});
+    return new LoggedAccess(access, (collection, docId, change) -> {}, () -> {});
   }
 
   @Override
@@ -87,7 +88,10 @@ record LoggedAccess(
     boolean hasExisted = access.addRelationship(requester, collection, relationship);
     if (!hasExisted) {
       changed.run();
-      granted.accept(collection, new DocId(relationship.docId()));
+      log.note(
+          collection,
+          new DocId(relationship.docId()),
+          new RelationshipChange(List.of(relationship.actor()), List.of()));
     }
     return hasExisted;
   }
@@ -98,7 +102,10 @@ record LoggedAccess(
     requester.rights().requireWrite(collection.name());
     changed.run();
     boolean hasExisted = access.removeRelationship(requester, collection, relationship);
-    revoked.accept(collection, new DocId(relationship.docId()));
+    log.note(
+        collection,
+        new DocId(relationship.docId()),
+        hasExisted ? new RelationshipChange(List.of(), List.of(relationship.actor())) : null);
     return hasExisted;
   }
 

@@ -349,6 +349,7 @@ public final class StoreDatabase implements Database {
     if (transaction.ownCatalog().changedVersions().isEmpty()) {
       return;
     }
+    transaction.noteVersionSwitches();
     Catalog catalog = transaction.ownCatalog();
     transaction.ownCatalog().changedVersions().stream()
         .sorted(

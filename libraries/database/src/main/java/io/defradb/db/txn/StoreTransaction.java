@@ -24,6 +24,7 @@ import io.defradb.db.apply.CommitList;
 import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.TransactionCatalog;
+import io.defradb.db.feed.VersionSwitches;
 import io.defradb.db.fetch.StoreCommits;
 import io.defradb.db.fetch.StoreReader;
 import io.defradb.db.identity.KeyFinder;
@@ -31,6 +32,7 @@ import io.defradb.db.index.IndexBuilder;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
+import io.defradb.db.log.RelationshipChange;
 import io.defradb.db.marker.Markers;
 import io.defradb.db.merge.StoreMerger;
 import io.defradb.db.migrate.Migrations;
@@ -60,6 +62,7 @@ final class StoreTransaction implements Transaction {
   private final long began;
   private final Overlay overlay;
   private final TransactionCatalog catalog;
+  private final CatalogState firstCatalog;
   private final Origin origin;
   private final CommitList commits = new CommitList();
   private final SpilledCommits spilledCommits = new SpilledCommits();
@@ -87,6 +90,7 @@ final class StoreTransaction implements Transaction {
     this.began = began;
     this.overlay = overlay;
     this.origin = origin;
+    this.firstCatalog = state;
     this.catalog =
         new TransactionCatalog(
             overlay,
@@ -106,8 +110,7 @@ final class StoreTransaction implements Transaction {
             ? LoggedAccess.external(session)
             : new LoggedAccess(
                 database.settings().access().within(accessStore),
-                this::noteAccess,
-                this::noteRevocation,
+                this::noteRelationship,
                 accessStore::noteChange);
     this.target =
         new ApplyContext(
@@ -342,22 +345,35 @@ final class StoreTransaction implements Transaction {
     commits.add(Commit.ofEntry(entry));
   }
 
-  /** Logs a revocation if other nodes must learn of it. */
-  private void noteRevocation(CollectionVersion collection, DocId docId) {
-    if (rights().isShared()) {
-      noteAccess(collection, docId);
+  /** Counts the switches of active versions in this transaction. */
+  void noteVersionSwitches() {
+    for (CollectionVersion active : catalog.active()) {
+      CollectionVersion former = firstCatalog.activeById().get(active.collectionId());
+      if (former != null && !former.versionId().equals(active.versionId())) {
+        boolean isNew = !firstCatalog.versions().containsKey(active.versionId());
+        VersionSwitches.note(local(), former, active, isNew);
+      }
+    }
+  }
+
+  /** Logs a change. A revocation without effect is logged if other nodes must learn of it. */
+  private void noteRelationship(
+      CollectionVersion collection, DocId docId, @Nullable RelationshipChange change) {
+    if (change != null || rights().isShared()) {
+      noteAccess(collection, docId, change);
     }
   }
 
   private void noteReceivedRights(
-      CollectionVersion collection, DocId docId, boolean isOwnerReplaced) {
+      CollectionVersion collection, DocId docId, boolean isOwnerReplaced, List<String> revoked) {
     CommitReader.Tip tip = reader.tip(collection, docId).orElse(null);
     if (tip == null) {
       noteUnlogged(collection, docId);
       return;
     }
     accessStore.noteChange();
-    noteAccess(collection, docId);
+    // Received rights can be the first that this node has, and so count as a grant to everyone.
+    noteAccess(collection, docId, new RelationshipChange(List.of("*"), revoked));
     if (isOwnerReplaced) {
       Cid head = tip.heads().get(0);
       DocumentApplier.logAgain(target, collection, docId, head, reader.block(head).orElseThrow());
@@ -366,6 +382,11 @@ final class StoreTransaction implements Transaction {
 
   @Override
   public void noteAccess(CollectionVersion collection, DocId docId) {
+    noteAccess(collection, docId, null);
+  }
+
+  private void noteAccess(
+      CollectionVersion collection, DocId docId, @Nullable RelationshipChange change) {
     reader
         .tip(collection, docId) // a document can be registered without being stored on this node
         .map(
@@ -376,7 +397,8 @@ final class StoreTransaction implements Transaction {
                     tip.height(),
                     tip.heads(),
                     database.settings().clock().instant(),
-                    origin))
+                    origin,
+                    change))
         .ifPresentOrElse(
             entry -> commits.add(Commit.ofEntry(entry)), () -> noteUnlogged(collection, docId));
   }

@@ -1,0 +1,70 @@
+package io.defradb.db.feed;
+
+import io.defradb.db.LocalState;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.log.ByteSink;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import java.util.Arrays;
+import java.util.List;
+
+/** Stores the {@link Publication}s of source connectors. */
+public final class Publications {
+  private static final int PER_COLLECTION_MAX = 1_000;
+
+  private Publications() {}
+
+  /** Returns the publications of a collection, given by name. */
+  public static List<Publication> of(LocalState local, String collection) {
+    return list(local, new ByteSink().text(collection).toBytes());
+  }
+
+  /** Adds a task's report to the stored record. Throws BUSY if there are too many records. */
+  static void update(LocalState local, Publication report) {
+    byte[] key = report.key();
+    byte[] stored = local.get(Space.PUBLICATION, key);
+    if (stored == null) {
+      makeRoom(local, report.collection());
+    }
+    byte[] value =
+        (stored == null ? report : Publication.decode(key, stored).updatedBy(report)).value();
+    if (!Arrays.equals(value, stored)) {
+      local.put(Space.PUBLICATION, key, value);
+    }
+  }
+
+  private static void makeRoom(LocalState local, String collection) {
+    List<Publication> all = of(local, collection);
+    if (all.size() >= PER_COLLECTION_MAX) {
+      Publication unused =
+          all.stream()
+              .filter(Publication::isReleased)
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new DefraException(
+                          ErrorCode.BUSY,
+                          "too many connectors have published the collection",
+                          "Name",
+                          collection));
+      local.delete(Space.PUBLICATION, unused.key());
+    }
+  }
+
+  /**
+   * Ends the wait of erasures for a connector. If it reports again, those after {@code seq} wait.
+   */
+  static void release(LocalState local, String connector, long seq) {
+    for (Publication publication : list(local, new byte[0])) {
+      if (publication.connector().equals(connector) && !publication.isReleased()) {
+        local.put(Space.PUBLICATION, publication.key(), publication.released(seq).value());
+      }
+    }
+  }
+
+  private static List<Publication> list(LocalState local, byte[] prefix) {
+    return local.list(Space.PUBLICATION, prefix).stream()
+        .map(entry -> Publication.decode(entry.key(), entry.value()))
+        .toList();
+  }
+}
