@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The Kafka source connector's cache of collection schema versions, which it fetches from the
@@ -41,6 +42,18 @@ final class CollectionVersionCache {
     CollectionDescription description = of(versionId).withTypesOf(find(versionId).path("version"));
     known.replace(versionId, description);
     return description;
+  }
+
+  /** Returns the fields of a collection's active version; {@code null} if it does not exist. */
+  @Nullable CollectionDescription active(String collection) throws InterruptedException {
+    try {
+      return CollectionDescription.parse(client.get().collection(collection).path("schema"), 1);
+    } catch (DefraException e) {
+      if (e.code() != ErrorCode.COLLECTION_NOT_FOUND) {
+        throw e;
+      }
+      return null;
+    }
   }
 
   private CollectionDescription fetch(String versionId) {

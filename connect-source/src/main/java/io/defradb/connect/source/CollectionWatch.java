@@ -10,7 +10,11 @@ import io.defradb.error.DefraException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,12 +27,16 @@ final class CollectionWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionWatch.class);
   private static final Duration STOP_WAIT = Duration.ofSeconds(5);
 
+  /** The time for which tasks keep a dropped collection, so that they can report the drop. */
+  private static final Duration DROP_GRACE = Duration.ofSeconds(45);
+
   private final List<DefraClient> clients;
   private final CollectionSelector choice;
   private final Duration every;
   private final Runnable onChange;
   private final AtomicLong failures = new AtomicLong();
   private final Thread thread;
+  private final Map<String, Long> missingSince = new HashMap<>();
   private List<String> known = List.of();
 
   /**
@@ -61,11 +69,18 @@ final class CollectionWatch implements AutoCloseable {
       return known();
     }
     failures.set(0);
-    List<String> chosen = choice.of(names.stream().sorted().toList());
-    synchronized (this) {
-      known = chosen;
-    }
-    return chosen;
+    return update(names, System.nanoTime());
+  }
+
+  /** Returns the selected collections, given those that the node has at a time in nanoseconds. */
+  synchronized List<String> update(List<String> present, long now) {
+    SortedSet<String> names = new TreeSet<>(present);
+    known.forEach(name -> missingSince.putIfAbsent(name, now));
+    missingSince.keySet().removeAll(names);
+    missingSince.values().removeIf(since -> now - since > DROP_GRACE.toNanos());
+    names.addAll(missingSince.keySet());
+    known = choice.of(List.copyOf(names));
+    return known;
   }
 
   /** Returns the collections of the first hub that responds. */

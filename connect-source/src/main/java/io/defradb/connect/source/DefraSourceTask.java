@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
@@ -14,10 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Kafka Connect {@code SourceTask} that reads snapshots and the change feed of a DefraDB node
  * and returns them as change events. It only opens, polls and closes a {@link StartedSource} for
- * each of its hub groups. One thread calls it.
+ * each of its hub groups. One thread calls it, except for the reports of commits.
  */
 public final class DefraSourceTask extends SourceTask {
   private final List<StartedSource> started = new ArrayList<>();
+  private final Acknowledgements acknowledgements = new Acknowledgements();
 
   @Override
   public String version() {
@@ -29,7 +31,7 @@ public final class DefraSourceTask extends SourceTask {
     for (Map<String, String> group : TaskShards.groups(given)) {
       SourceSettings settings = SourceSettings.of(group);
       new UnsafeSettings(settings, group).requireNone();
-      started.add(new StartedSource(settings, TaskShards.parse(group), context));
+      started.add(new StartedSource(settings, TaskShards.parse(group), context, acknowledgements));
     }
   }
 
@@ -43,6 +45,16 @@ public final class DefraSourceTask extends SourceTask {
       }
     }
     return null;
+  }
+
+  @Override
+  public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
+    acknowledgements.acknowledge(record, metadata != null);
+  }
+
+  @Override
+  public void commit() {
+    acknowledgements.noteCommit();
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
+import io.defradb.connect.source.record.ValueLosses;
 import io.defradb.connect.source.settings.SourceSettings;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class DeliveryProgress {
   private final SourceSettings settings;
   private final List<Integer> shards;
+  private final ValueLosses losses;
   private final Map<Map<String, ?>, Map<String, ?>> sent = new HashMap<>();
 
   /**
@@ -26,7 +28,8 @@ final class DeliveryProgress {
    */
   private final Map<String, Long> doubtfulThrough = new HashMap<>();
 
-  DeliveryProgress(SourceSettings settings, List<Integer> shards) {
+  DeliveryProgress(SourceSettings settings, List<Integer> shards, ValueLosses losses) {
+    this.losses = losses;
     this.settings = settings;
     this.shards = shards;
   }
@@ -75,7 +78,7 @@ final class DeliveryProgress {
   }
 
   /** Returns the field {@code delivery} of the task's registration. */
-  ObjectNode report(String feedId, Map<SourcePartition, SourceOffset> committed) {
+  ObjectNode report(ResumePlan.Feed feed, Map<SourcePartition, SourceOffset> committed) {
     ObjectNode report =
         JsonNodeFactory.instance
             .objectNode()
@@ -83,15 +86,19 @@ final class DeliveryProgress {
             .put("shardCount", settings.shards());
     shards.forEach(report.putArray("shards")::add);
     ObjectNode collections = report.putObject("collections");
-    settings.collections().forEach(name -> collections.set(name, range(name, feedId, committed)));
+    settings.collections().forEach(name -> collections.set(name, range(name, feed, committed)));
     return report;
   }
 
   private ObjectNode range(
-      String collection, String feedId, Map<SourcePartition, SourceOffset> committed) {
+      String collection, ResumePlan.Feed feed, Map<SourcePartition, SourceOffset> committed) {
     ObjectNode range =
         JsonNodeFactory.instance.objectNode().put("afterSeq", 0).put("throughSeq", 0);
+    String feedId = feed.id();
     String omission = settings.omissions().of(collection);
+    if (omission.isEmpty()) {
+      omission = losses.of(settings.topic(collection));
+    }
     if (!omission.isEmpty()) {
       return range.put("obstacle", "can omit documents or values, because it uses " + omission);
     }
@@ -111,9 +118,22 @@ final class DeliveryProgress {
       if (at.seq() <= doubtfulThrough.getOrDefault(feedId, -1L)) {
         return range.put("obstacle", "has lost its position: restart it after its new snapshot");
       }
+      if (lacksHiddenValues(feed.stateOf(partition), at)) {
+        return range.put(
+            "obstacle",
+            "lacks values that an earlier version of the collection hides, or has not sent them again yet");
+      }
       after = Math.max(after, at.completeAfter());
       through = Math.min(through, at.seq());
     }
     return range.put("afterSeq", after).put("throughSeq", through);
+  }
+
+  private static boolean lacksHiddenValues(CollectionState state, SourceOffset.Streaming at) {
+    String switches = state.revision().values();
+    boolean hasSwitched = state.revision().isKnown() && !switches.equals("0");
+    return state.hidesFields()
+        || (hasSwitched
+            && (at.again() != null || !switches.equals(at.lineage().revision().values())));
   }
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
@@ -35,6 +36,7 @@ final class FeedRetention {
   private final DefraClient client;
   private final LongSupplier nanoTime;
   private long dueAt;
+  private long renewedAt;
 
   /**
    * @param nanoTime clock such as {@link System#nanoTime}
@@ -44,10 +46,16 @@ final class FeedRetention {
     this.client = client;
     this.nanoTime = nanoTime;
     this.dueAt = nanoTime.getAsLong();
+    this.renewedAt = dueAt;
   }
 
   boolean isDue() {
     return nanoTime.getAsLong() - dueAt >= 0;
+  }
+
+  /** Returns whether a report with news may be sent before the lease is due. */
+  boolean allowsEarlyReport() {
+    return nanoTime.getAsLong() - renewedAt >= AWAITED_INTERVAL.toNanos();
   }
 
   /**
@@ -88,12 +96,14 @@ final class FeedRetention {
       return awaited.asBoolean();
     } catch (DefraException e) {
       LOG.warn("Cannot renew feed retention for {} at seq {}: {}", consumer, seq, e.getMessage());
-      schedule(e.code().category().isRetryable() ? INTERVAL : SLOW_INTERVAL);
+      boolean isTemporary = e.code().category().isRetryable() || e.code() == ErrorCode.FEED_GONE;
+      schedule(isTemporary ? INTERVAL : SLOW_INTERVAL);
       return false;
     }
   }
 
   private void schedule(Duration delay) {
-    dueAt = nanoTime.getAsLong() + delay.toNanos();
+    renewedAt = nanoTime.getAsLong();
+    dueAt = renewedAt + delay.toNanos();
   }
 }

@@ -1,6 +1,7 @@
 package io.defradb.connect.source;
 
 import io.defradb.connect.source.metrics.SourceMetrics;
+import io.defradb.connect.source.offset.Lineage;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +106,27 @@ final class FeedStreams implements AutoCloseable {
 
   /** Stores the progress of an incremental snapshot in the offsets of its partition. */
   void noteIncremental(SourcePartition sourcePartition, @Nullable String position) {
-    streams.forEach(stream -> stream.noteIncremental(sourcePartition, position));
+    streams.forEach(stream -> stream.update(sourcePartition, at -> at.withIncremental(position)));
+  }
+
+  /** Stores other facts in the offsets of a partition that is being streamed. */
+  void noteLineage(SourcePartition sourcePartition, Lineage lineage) {
+    streams.forEach(stream -> stream.update(sourcePartition, at -> at.with(lineage)));
+  }
+
+  /** Reads all documents of a streamed partition again, from the first. */
+  void readAgain(SourcePartition sourcePartition) {
+    incremental.stop(List.of(sourcePartition), this::noteIncremental);
+    incremental.begin("", List.of(sourcePartition), Map.of(), this::noteIncremental);
+  }
+
+  /** Stops streaming some partitions until they are added again. The others continue. */
+  void remove(Set<SourcePartition> sourcePartitions) {
+    incremental.stop(sourcePartitions, this::noteIncremental);
+    ready.putAll(positions());
+    closeStreams();
+    ready.keySet().removeAll(sourcePartitions);
+    open();
   }
 
   /** Streams all partitions that were added. Those that were streamed continue. */

@@ -163,18 +163,23 @@ final class HubFailover implements AutoCloseable {
     return translated;
   }
 
+  /** Returns the clients of the other hubs that respond. */
+  List<DefraClient> others() {
+    return hubs.responding().stream().filter(hub -> !hub.equals(current)).map(Hub::probes).toList();
+  }
+
   /**
    * Removes the task's lease from hubs that it has left, where it would look like a stuck reader.
+   * Erasures there also stop waiting for the connector.
    */
-  void releaseOthers(String consumer) throws InterruptedException {
+  void releaseOthers(String consumer, String connector) throws InterruptedException {
     if (System.nanoTime() - releaseAt < 0) {
       return;
     }
     releaseAt = System.nanoTime() + RELEASE_INTERVAL.toNanos();
-    for (Hub hub : hubs.responding()) {
-      if (!hub.equals(current)) {
-        hub.probes().releaseChanges(consumer);
-      }
+    for (DefraClient other : others()) {
+      other.releaseChanges(consumer);
+      other.releaseChanges(connector);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.connect.source.offset.Revision;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import java.util.HashMap;
@@ -67,10 +68,11 @@ record RestoredFeed(String id, Map<String, Long> origins) {
     LOG.warn(
         "The node was restored from a backup that ends at seq {}, and {} was read up to {}."
             + " Continuing after the backup. Kafka has changes that the node has lost, and gets"
-            + " them again if they return. The signal execute-snapshot sends the current values",
+            + " them again if they return",
         end,
         partition,
         offset.lastSeq());
-    return offset.translated(id, seq -> Math.min(seq, end));
+    SourceOffset moved = offset.translated(id, seq -> Math.min(seq, end));
+    return moved.with(moved.lineage().with(Revision.OUTDATED));
   }
 }

@@ -1,6 +1,7 @@
 package io.defradb.connect.source;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.connect.source.offset.DerivedFeeds;
+import io.defradb.connect.source.offset.Lineage;
 import io.defradb.connect.source.offset.SnapshotParts;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
@@ -30,10 +32,18 @@ final class ResumePlan {
    * @param isPartial whether the feed may not report all documents, because the node has evicted
    *     entries, or continues the feed of a backup
    * @param timeSeq the position at {@code snapshot.since.timestamp}, if a partition needs it
+   * @param collections by name; empty at a node that does not describe them
    */
-  record Feed(String id, long newest, long oldestImage, boolean isPartial, long timeSeq) {
+  record Feed(
+      String id,
+      long newest,
+      long oldestImage,
+      boolean isPartial,
+      long timeSeq,
+      RestoredFeed restored,
+      Map<String, CollectionState> collections) {
     Feed(String id, long newest, long oldestImage, boolean isPartial) {
-      this(id, newest, oldestImage, isPartial, 0);
+      this(id, newest, oldestImage, isPartial, 0, new RestoredFeed(id, Map.of()), Map.of());
     }
 
     Feed(String id, long newest, long oldestImage) {
@@ -41,7 +51,7 @@ final class ResumePlan {
     }
 
     Feed withTimeSeq(long seq) {
-      return new Feed(id, newest, oldestImage, isPartial, seq);
+      return new Feed(id, newest, oldestImage, isPartial, seq, restored, collections);
     }
 
     /** Returns where partitions without an offset begin in the mode {@code since}. */
@@ -49,12 +59,8 @@ final class ResumePlan {
       return start.sinceTime() == null ? start.since() : timeSeq;
     }
 
-    static Feed parse(JsonNode info) {
-      return new Feed(
-          info.path("feedId").asText(),
-          info.path("newestSeq").asLong(),
-          info.path("oldestImageSeq").asLong(),
-          info.path("oldestSeq").asLong() > 1 || info.has("restoredFrom"));
+    CollectionState stateOf(SourcePartition partition) {
+      return collections.getOrDefault(partition.collection(), CollectionState.UNKNOWN);
     }
   }
 
@@ -64,15 +70,20 @@ final class ResumePlan {
   private final Map<SourcePartition, SourceOffset> stored;
   private final boolean isReadAgain;
   private final boolean isPutBack;
-  private final Map<SourcePartition, String> supersedes = new HashMap<>();
+  private final DerivedFeeds derivedFeeds;
+  private final Set<SourcePartition> published;
+  private final Map<SourcePartition, Lineage> lineages = new HashMap<>();
+  private final Map<SourcePartition, Boolean> replays = new HashMap<>();
   private final Map<SourcePartition, SourceOffset.Streaming> streamed = new LinkedHashMap<>();
   private final Map<SourcePartition, SourceOffset.Snapshotting> unread = new LinkedHashMap<>();
   private final Map<SourcePartition, SourceOffset.Streaming> begun = new LinkedHashMap<>();
 
   /**
    * @param stored offsets of the partitions that have one
-   * @param isReadAgain whether the partitions cannot resume; their offsets then only show which
-   *     other partitions they have replaced
+   * @param isReadAgain whether the partitions cannot resume; only the lasting facts of their
+   *     offsets are then used
+   * @param known the latest derived IDs in any offset, or in the memory of the task or a node
+   * @param published the partitions that a node knows to have been published
    * @throws ConnectException if an operator must decide, because the stored offsets belong to
    *     another feed, or the start lies beyond the end of this one
    */
@@ -81,15 +92,18 @@ final class ResumePlan {
       List<SourcePartition> sourcePartitions,
       Map<SourcePartition, SourceOffset> stored,
       Feed feed,
-      boolean isReadAgain) {
+      boolean isReadAgain,
+      DerivedFeeds known,
+      Set<SourcePartition> published) {
     this.settings = settings;
     this.mode = settings.snapshotMode();
     this.feed = feed;
     this.stored = isReadAgain ? Map.of() : stored;
     this.isReadAgain = isReadAgain;
-    stored.forEach(
-        (sourcePartition, offset) -> supersedes.put(sourcePartition, offset.supersedes()));
-    this.isPutBack = lastRead() > feed.newest();
+    this.published = published;
+    stored.forEach((partition, offset) -> lineages.put(partition, offset.lineage().restarted()));
+    this.isPutBack = lastRead(known) > feed.newest();
+    this.derivedFeeds = isPutBack ? known.next(feed.id()) : known;
     for (SourcePartition sourcePartition : sourcePartitions) {
       SourceOffset offset = this.stored.get(sourcePartition);
       if (offset == null) {
@@ -98,9 +112,30 @@ final class ResumePlan {
         resume(sourcePartition, offset);
       }
     }
-    streamed.replaceAll((partition, at) -> at.withCompleteAfter(completeAfter(partition, at)));
+    streamed.replaceAll((partition, at) -> at.with(lineage(partition, at)));
     begun.replaceAll(streamed::getOrDefault);
-    unread.replaceAll((partition, at) -> at.withCompleteAfter(completeAfter(partition, at)));
+    unread.replaceAll((partition, at) -> at.with(lineage(partition, at)));
+  }
+
+  /**
+   * Returns whether an offset was reached before the feed last reused sequence numbers. An offset
+   * that an operator has written counts as current.
+   */
+  static boolean isSuperseded(SourceOffset offset, DerivedFeeds latest) {
+    Lineage lineage = offset.lineage();
+    return lineage.isSealed()
+        && lineage.derivedFeeds().generation(offset.feedId()) < latest.generation(offset.feedId());
+  }
+
+  private Lineage lineage(SourcePartition partition, SourceOffset start) {
+    CollectionState state = feed.stateOf(partition);
+    Lineage lineage =
+        start
+            .lineage()
+            .withCompleteAfter(completeAfter(partition, start))
+            .with(derivedFeeds)
+            .evicting(state.evicts());
+    return lineage.revision().isKnown() ? lineage : lineage.with(state.revision());
   }
 
   /**
@@ -121,12 +156,25 @@ final class ResumePlan {
     return start.lastSeq();
   }
 
-  /** Returns whether the feed ends before the stored offsets. */
+  /** Returns whether the feed may have reused the sequence numbers of stored offsets. */
   boolean isRestored() {
-    return isPutBack;
+    return isPutBack
+        || stored.values().stream().anyMatch(offset -> isSuperseded(offset, derivedFeeds));
   }
 
-  /** Returns the partitions that are streamed at once. */
+  DerivedFeeds derivedFeeds() {
+    return derivedFeeds;
+  }
+
+  /**
+   * Returns the partitions in {@link #streamed} whose start may skip erasures of published
+   * documents, and whether they also send the earlier deletes.
+   */
+  Map<SourcePartition, Boolean> replays() {
+    return replays;
+  }
+
+  /** Returns the partitions that need no snapshot. */
   Map<SourcePartition, SourceOffset.Streaming> streamed() {
     return streamed;
   }
@@ -150,15 +198,16 @@ final class ResumePlan {
     } else if (settings.start().isWithoutData(sourcePartition.collection())) {
       begun.put(sourcePartition, stream(sourcePartition, lowestPosition()));
     } else {
+      boolean isRepeated = isReadAgain || published.contains(sourcePartition);
       snapshot(
-          sourcePartition, newSnapshot(sourcePartition, isReadAgain ? ALL_DELETED : NONE_DELETED));
+          sourcePartition, newSnapshot(sourcePartition, isRepeated ? ALL_DELETED : NONE_DELETED));
     }
   }
 
   /** Returns the largest number of this feed that any partition has read. */
-  private long lastRead() {
+  private long lastRead(DerivedFeeds latest) {
     return stored.values().stream()
-        .filter(offset -> offset.feedId().equals(feed.id()))
+        .filter(offset -> offset.feedId().equals(feed.id()) && !isSuperseded(offset, latest))
         .mapToLong(SourceOffset::lastSeq)
         .max()
         .orElse(0);
@@ -187,11 +236,20 @@ final class ResumePlan {
               + " ends at seq "
               + feed.newest()
               + ", but has been read up to "
-              + lastRead()
+              + lastRead(DerivedFeeds.NONE)
               + ": the node was restored from an older backup, and reuses sequence numbers. Stop it"
               + " and run defradb renew-feed; set snapshot.mode=when_needed for a new snapshot.");
     }
-    if (isForeign || isPutBack) {
+    boolean isReused = isPutBack || isSuperseded(offset, derivedFeeds);
+    if (isReused && !mode.isRepeated()) {
+      throw new ConnectException(
+          "The offset of "
+              + sourcePartition
+              + " is from before the node at "
+              + settings.node().url()
+              + " was replaced by an older copy. Set snapshot.mode=when_needed for a new snapshot.");
+    }
+    if (isForeign || isReused) {
       snapshot(sourcePartition, newSnapshot(sourcePartition, ALL_DELETED));
     } else if (mode == SnapshotMode.ALWAYS || isExpired(sourcePartition, offset)) {
       snapshot(sourcePartition, newSnapshot(sourcePartition, offset.deletesReportedTo()));
@@ -199,6 +257,9 @@ final class ResumePlan {
       snapshot(sourcePartition, left);
     } else {
       streamed.put(sourcePartition, (SourceOffset.Streaming) offset);
+      if (!offset.lineage().isSealed() && published.contains(sourcePartition)) {
+        replays.put(sourcePartition, false); // the operator may have skipped a delete on purpose
+      }
     }
   }
 
@@ -221,7 +282,7 @@ final class ResumePlan {
   private SourceOffset.Snapshotting newSnapshot(
       SourcePartition sourcePartition, long deletedAfter) {
     return SourceOffset.Snapshotting.begin(feed.id(), deletedAfter)
-        .superseding(supersedes.getOrDefault(sourcePartition, ""));
+        .with(lineages.getOrDefault(sourcePartition, Lineage.NONE));
   }
 
   /** Starts a snapshot. For commits, that is the feed from its beginning. */
@@ -236,8 +297,11 @@ final class ResumePlan {
   private SourceOffset.Streaming stream(SourcePartition sourcePartition, long seq) {
     SourceOffset.Streaming from =
         new SourceOffset.Streaming(feed.id(), seq, 0, SnapshotParts.NONE)
-            .superseding(supersedes.getOrDefault(sourcePartition, ""));
+            .with(lineages.getOrDefault(sourcePartition, Lineage.NONE));
     streamed.put(sourcePartition, from);
+    if (published.contains(sourcePartition)) {
+      replays.put(sourcePartition, settings.format() != OutputFormat.COMMIT);
+    }
     return from;
   }
 
@@ -267,7 +331,9 @@ final class ResumePlan {
   private long lowestPosition() {
     long reached = feed.newest();
     for (SourceOffset offset : stored.values()) {
-      if (offset instanceof SourceOffset.Streaming at && at.feedId().equals(feed.id())) {
+      if (offset instanceof SourceOffset.Streaming at
+          && at.feedId().equals(feed.id())
+          && !isSuperseded(at, derivedFeeds)) {
         reached = Math.min(reached, at.seq());
       }
     }

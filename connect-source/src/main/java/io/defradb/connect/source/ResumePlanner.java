@@ -1,19 +1,24 @@
 package io.defradb.connect.source;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.source.metrics.SourceMetrics;
+import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +29,17 @@ final class ResumePlanner {
   private final SourceSettings settings;
   private final List<SourcePartition> sourcePartitions;
   private final StoredOffsets offsets;
+  private final FeedInfoReader infos;
   private final DeliveryProgress delivery;
   private final SourceMetrics metrics;
   private final @Nullable HubFailover failover;
   private final Consumer<DefraClient> onHubChosen;
   private DefraClient client;
   private ResumePlan.Feed feed = new ResumePlan.Feed("", 0, 0);
+  private DerivedFeeds derivedFeeds = DerivedFeeds.NONE;
+
+  /** The derived ID that replaces a rejected one, if the node still has that feed. */
+  private DerivedFeeds afterRejection = DerivedFeeds.NONE;
 
   /** The next step of the task. */
   sealed interface Decision {}
@@ -49,6 +59,7 @@ final class ResumePlanner {
       List<SourcePartition> sourcePartitions,
       DefraClient client,
       StoredOffsets offsets,
+      FeedInfoReader infos,
       DeliveryProgress delivery,
       SourceMetrics metrics,
       @Nullable HubFailover failover,
@@ -57,6 +68,7 @@ final class ResumePlanner {
     this.sourcePartitions = sourcePartitions;
     this.client = client;
     this.offsets = offsets;
+    this.infos = infos;
     this.delivery = delivery;
     this.metrics = metrics;
     this.failover = failover;
@@ -81,6 +93,17 @@ final class ResumePlanner {
   }
 
   /**
+   * Notes that the node has rejected a position in the feed of the last plan. Unless entries have
+   * only expired, the node may reuse sequence numbers, and the feed is published under a new ID.
+   */
+  void noteGone(DefraException gone) {
+    String message = String.valueOf(gone.getMessage());
+    if (!message.contains("have expired") && !message.contains("retention has removed")) {
+      afterRejection = derivedFeeds.next(feed.id());
+    }
+  }
+
+  /**
    * Makes a plan. It can be repeated if the node becomes unavailable.
    *
    * @param isReadAgain whether all data are read again, whatever the stored offsets say
@@ -100,10 +123,24 @@ final class ResumePlanner {
       }
     }
 
-    var plan = new ResumePlan(settings, sourcePartitions, resumed, feed, isReadAgain);
+    List<CollectionState> states = statesAtAllHubs(resumed);
+    derivedFeeds = latestDerivedFeeds(translated.values(), states);
+    Set<SourcePartition> published = new HashSet<>(sourcePartitions);
+    published.removeIf(
+        partition -> states.stream().noneMatch(state -> state.hasPublished(partition)));
+    var plan =
+        new ResumePlan(
+            settings, sourcePartitions, resumed, feed, isReadAgain, derivedFeeds, published);
     if (!isReadAgain) {
-      FeedContinuityCheck.requireSame(client, feed, resumed.values());
+      FeedContinuityCheck.requireSame(
+          client,
+          feed,
+          resumed.values().stream()
+              .filter(offset -> !ResumePlan.isSuperseded(offset, derivedFeeds))
+              .toList());
     }
+    derivedFeeds = plan.derivedFeeds();
+    afterRejection = DerivedFeeds.NONE;
     if (isReadAgain || plan.isRestored()) {
       delivery.distrust(resumed.values());
     }
@@ -117,13 +154,39 @@ final class ResumePlanner {
                 unstored.putIfAbsent(partition, offset);
               }
             });
+    unstored.replaceAll(
+        (partition, at) ->
+            plan.replays().containsKey(partition) ? at.with(at.lineage().unsealed()) : at);
     return new Resume(plan, unstored);
+  }
+
+  /** Returns the collections at this node, and at the other hubs if a partition has no offset. */
+  private List<CollectionState> statesAtAllHubs(Map<SourcePartition, SourceOffset> resumed)
+      throws InterruptedException {
+    List<CollectionState> states = new ArrayList<>(feed.collections().values());
+    if (failover != null && !resumed.keySet().containsAll(sourcePartitions)) {
+      for (DefraClient other : failover.others()) {
+        states.addAll(infos.read(other).collections().values());
+      }
+    }
+    return states;
+  }
+
+  private DerivedFeeds latestDerivedFeeds(
+      Collection<SourceOffset> stored, List<CollectionState> states) {
+    boolean isStillRejected =
+        afterRejection.generation(feed.id()) > derivedFeeds.generation(feed.id());
+    return Stream.concat(
+            stored.stream().map(offset -> offset.lineage().derivedFeeds()),
+            states.stream().map(CollectionState::derivedFeeds))
+        .reduce(isStillRejected ? afterRejection : derivedFeeds, DerivedFeeds::merge);
   }
 
   /** Returns the offsets in the feed of a single node, which may have been restored. */
   private Map<SourcePartition, SourceOffset> translateAtNode(
       Map<SourcePartition, SourceOffset> stored) throws InterruptedException {
-    return RestoredFeed.parse(readFeed(stored))
+    readFeed(stored);
+    return feed.restored()
         .translate(
             stored, delivery.lastSent(sourcePartitions), settings.snapshotMode().isRepeated());
   }
@@ -144,12 +207,9 @@ final class ResumePlanner {
     return choice.offsets();
   }
 
-  /** Updates {@link #feed}, and returns the node's whole description of it. */
-  private JsonNode readFeed(Map<SourcePartition, SourceOffset> stored) throws InterruptedException {
+  private void readFeed(Map<SourcePartition, SourceOffset> stored) throws InterruptedException {
     long timeSeq = timeSeq(stored);
-    JsonNode info = client.changesInfo();
-    feed = ResumePlan.Feed.parse(info).withTimeSeq(timeSeq);
-    return info;
+    feed = infos.read(client).withTimeSeq(timeSeq);
   }
 
   /** Returns the resumed offsets that are in this feed, while Connect has those of another feed. */

@@ -6,13 +6,21 @@ import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.EventMapper;
 import io.defradb.connect.source.record.RowReader;
+import io.defradb.connect.source.record.SnapshotMarkers;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
+import io.defradb.connect.source.snapshot.EmptySnapshot;
 import io.defradb.connect.source.snapshot.InitialSnapshots;
+import io.defradb.connect.source.snapshot.PartitionRead;
 import io.defradb.connect.source.snapshot.PartitionSnapshot;
+import io.defradb.connect.source.snapshot.RemovalReplay;
+import io.defradb.connect.source.snapshot.SnapshotLines;
 import io.defradb.connect.source.snapshot.SnapshotProgress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -22,53 +30,125 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes the initial snapshots of a task's partitions, reports their progress, and passes each
- * finished partition to the {@link FeedStreams}. For the task's thread.
+ * finished partition to the {@link FeedStreams}. A marked snapshot ends only when Connect has
+ * acknowledged its records, because they go to other partitions of the topic than its markers. For
+ * the task's thread.
  */
 final class SnapshotStage implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotStage.class);
 
+  private static final Duration ACKNOWLEDGEMENT_WAIT = Duration.ofMillis(10);
+
   private final SourceSettings settings;
+  private final Supplier<DefraClient> client;
+  private final FeedInfoReader infos;
   private final Supplier<EventMapper> mappers;
   private final RowReader rows;
   private final FeedStreams streams;
+  private final Acknowledgements acknowledgements;
   private final SnapshotProgress progress;
   private final SourceMetrics metrics;
   private final InitialSnapshots snapshots;
+  private final Map<SourcePartition, Ending> endings = new LinkedHashMap<>();
+
+  /** A snapshot of which only the last marker is missing. */
+  private record Ending(SourceOffset.Mark mark, SourceOffset.Streaming offset) {}
 
   SnapshotStage(
       SourceSettings settings,
+      Supplier<DefraClient> client,
+      FeedInfoReader infos,
       Supplier<EventMapper> mappers,
       RowReader rows,
       FeedStreams streams,
+      Acknowledgements acknowledgements,
       SnapshotProgress progress,
       SourceMetrics metrics) {
     this.settings = settings;
+    this.client = client;
+    this.infos = infos;
     this.mappers = mappers;
     this.rows = rows;
     this.streams = streams;
+    this.acknowledgements = acknowledgements;
     this.progress = progress;
     this.metrics = metrics;
     this.snapshots = new InitialSnapshots(settings, progress::initialInProgress);
   }
 
-  void add(
-      DefraClient client,
-      ResumePlan.Feed feed,
-      SourcePartition partition,
-      SourceOffset.Snapshotting from) {
-    EventMapper own = mappers.get();
-    own.setFeedPartial(feed.isPartial());
-    String matching = settings.start().narrow(settings.filter().matching(), partition.collection());
-    snapshots.add(
+  /**
+   * Returns whether a consumer may remove the documents that a snapshot of a partition lacks. Its
+   * copy may be the only one, so every doubt counts against that.
+   */
+  boolean canBeComplete(ResumePlan.Feed feed, SourcePartition partition, SourceOffset offset) {
+    String collection = partition.collection();
+    String topic = settings.topic(collection);
+    CollectionState state = feed.stateOf(partition);
+    return SnapshotMarkers.areSent(settings, collection)
+        && feed.id().equals(offset.feedId())
+        && !offset.lineage().hasEvicted()
+        && !state.evicts()
+        && !state.hidesDocuments()
+        && settings.omissions().ofDocuments(collection).isEmpty()
+        && !settings.omissions().mayMixTopics()
+        && settings.collections().stream().map(settings::topic).filter(topic::equals).count() == 1;
+  }
+
+  void add(ResumePlan.Feed feed, SourcePartition partition, SourceOffset.Snapshotting from) {
+    boolean isMarked =
+        from.isRepeated() && SnapshotMarkers.areSent(settings, partition.collection());
+    add(
         new PartitionSnapshot(
-            client, own, rows, settings.filter().withMatching(matching), partition, from));
+            lines(partition),
+            mapper(feed),
+            isMarked ? markers(feed) : null,
+            isMarked && canBeComplete(feed, partition, from),
+            from));
     if (!from.parts().isEmpty()) {
       LOG.info("Resuming the snapshot of {}", partition);
     }
   }
 
+  /** Adds the snapshot of a dropped collection, after which the stream continues at {@code at}. */
+  void addEmpty(ResumePlan.Feed feed, SourcePartition partition, SourceOffset.Streaming at) {
+    add(
+        new EmptySnapshot(
+            markers(feed),
+            partition,
+            at,
+            at.with(at.lineage().with(feed.stateOf(partition).revision()))));
+  }
+
+  /** Adds a partition that sends earlier removals, and is then streamed from {@code at}. */
+  void addReplay(
+      ResumePlan.Feed feed,
+      SourcePartition partition,
+      SourceOffset.Streaming at,
+      boolean hasDeletes) {
+    add(new RemovalReplay(lines(partition), mapper(feed), at, hasDeletes));
+  }
+
+  private void add(PartitionRead read) {
+    acknowledgements.forget(read.sourcePartition());
+    snapshots.add(read);
+  }
+
+  private SnapshotLines lines(SourcePartition partition) {
+    return new SnapshotLines(client.get(), rows, settings, partition);
+  }
+
+  private EventMapper mapper(ResumePlan.Feed feed) {
+    EventMapper own = mappers.get();
+    own.setFeedPartial(feed.isPartial());
+    return own;
+  }
+
+  private SnapshotMarkers markers(ResumePlan.Feed feed) {
+    return new SnapshotMarkers(settings, mapper(feed), feed.restored().origins().keySet());
+  }
+
   boolean isEmpty() {
-    return snapshots.isEmpty();
+    return snapshots.isEmpty() && endings.isEmpty();
   }
 
   /** Reports that the added snapshots begin. */
@@ -76,26 +156,67 @@ final class SnapshotStage implements AutoCloseable {
     progress.initialStarted(feedId, snapshots.sourcePartitions());
   }
 
-  /** Returns the next records; {@code null} if none arrived in time. */
-  @Nullable List<SourceRecord> poll(Duration wait) throws InterruptedException {
-    InitialSnapshots.Batch batch = snapshots.poll(wait);
+  /**
+   * Returns the next records; {@code null} if none arrived in time.
+   *
+   * @param feed the feed that the snapshots belong to
+   */
+  @Nullable List<SourceRecord> poll(ResumePlan.Feed feed, Duration wait)
+      throws InterruptedException {
+    List<SourceRecord> markers = endAcknowledged(feed);
+    if (!markers.isEmpty()) {
+      return markers;
+    }
+    InitialSnapshots.Batch batch =
+        snapshots.poll(endings.isEmpty() || wait.isZero() ? wait : ACKNOWLEDGEMENT_WAIT);
     if (batch == null) {
       return null;
     }
     SourcePartition partition = batch.sourcePartition();
     batch.records().forEach(record -> countRead(partition, record));
     metrics.snapshot().batchRead();
+    SourceOffset.Mark mark = batch.mark();
     SourceOffset.Streaming end = batch.end();
-    if (end != null) {
-      streams.add(partition, end);
-      progress.initialDone(partition, isEmpty());
+    if (mark != null) {
+      String topic = settings.topic(partition.collection());
+      acknowledgements.await(
+          batch.records().stream().filter(record -> record.topic().equals(topic)).toList());
+    }
+    if (end != null && mark != null) {
+      endings.put(partition, new Ending(mark, end));
+    } else if (end != null) {
+      finish(partition, end);
     }
     return batch.records();
   }
 
+  private List<SourceRecord> endAcknowledged(ResumePlan.Feed feed) throws InterruptedException {
+    List<SourcePartition> due =
+        endings.keySet().stream().filter(acknowledgements::areAllAcknowledged).toList();
+    if (due.isEmpty()) {
+      return List.of();
+    }
+    ResumePlan.Feed current = infos.read(client.get()); // evictions may have begun since the plan
+    List<SourceRecord> records = new ArrayList<>();
+    for (SourcePartition partition : due) {
+      Ending ending = Objects.requireNonNull(endings.remove(partition));
+      SourceOffset.Mark mark =
+          ending.mark().completeIf(canBeComplete(current, partition, ending.offset()));
+      records.add(markers(feed).end(partition, mark, ending.offset()));
+      acknowledgements.forget(partition);
+      finish(partition, ending.offset());
+    }
+    return records;
+  }
+
+  private void finish(SourcePartition partition, SourceOffset.Streaming end) {
+    streams.add(partition, end);
+    progress.initialDone(partition, isEmpty());
+  }
+
   private void countRead(SourcePartition partition, SourceRecord record) {
     boolean isTombstone = record.value() == null && settings.format() == OutputFormat.ENVELOPE;
-    if (!isTombstone) { // otherwise its document was already counted
+    if (!isTombstone && !SnapshotMarkers.isMarker(record)) { // a delete event was already counted
       metrics
           .snapshot()
           .read(partition.collection(), Objects.requireNonNull(EventMapper.docId(record)));
@@ -106,5 +227,6 @@ final class SnapshotStage implements AutoCloseable {
   @Override
   public void close() {
     snapshots.close();
+    endings.clear();
   }
 }

@@ -7,10 +7,12 @@ import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.notification.Notifications;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
+import io.defradb.connect.source.record.CollectionDescription;
 import io.defradb.connect.source.record.EventMapper;
 import io.defradb.connect.source.record.RecordSizeCheck;
 import io.defradb.connect.source.record.RowReader;
 import io.defradb.connect.source.record.SchemaChangeEvents;
+import io.defradb.connect.source.record.ValueLosses;
 import io.defradb.connect.source.record.VersionSchemas;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
@@ -67,23 +69,32 @@ final class StartedSource implements AutoCloseable {
   private final ResumePlanner planner;
   private final FeedStreams streams;
   private final ProgressReporter reporter;
+  private final CollectionMonitor monitor;
+  private final Acknowledgements acknowledgements;
+  private final CollectionVersionCache versions;
+  private final ValueLosses losses;
   private volatile DefraClient client;
   private long retryAt = System.nanoTime();
   private TaskPhase phase = new TaskPhase.Planning(false);
 
-  StartedSource(SourceSettings settings, List<Integer> shards, SourceTaskContext context) {
+  StartedSource(
+      SourceSettings settings,
+      List<Integer> shards,
+      SourceTaskContext context,
+      Acknowledgements acknowledgements) {
+    this.acknowledgements = acknowledgements;
     this.settings = settings;
     this.transactions = new KafkaTransactions(context);
     this.backoff = new Backoff("collections", settings.limits());
     Clock clock = Clock.systemUTC();
     this.client = settings.node().client(clock);
-    var collectionVersionCache = new CollectionVersionCache(() -> client);
-    var schemas =
-        new VersionSchemas(settings, collectionVersionCache::of, collectionVersionCache::refresh);
+    this.versions = new CollectionVersionCache(() -> client);
+    var schemas = new VersionSchemas(settings, versions::of, versions::refresh);
     Supplier<EventMapper> mappers =
         () -> new EventMapper(settings, shards.get(0), Version.TEXT, clock, schemas);
     this.mapper = mappers.get();
     var rows = new RowReader(schemas);
+    this.losses = rows.losses();
     this.sizes = new RecordSizeCheck(settings.producerLimit());
     this.sourcePartitions = partitions(settings, shards);
     Map<String, String> group =
@@ -103,25 +114,32 @@ final class StartedSource implements AutoCloseable {
 
     var auxiliaryEvents =
         new AuxiliaryEvents(
-            settings,
-            schemas,
-            new SchemaChangeEvents(settings, collectionVersionCache::of),
-            metrics.streaming());
+            settings, schemas, new SchemaChangeEvents(settings, versions::of), metrics.streaming());
     this.incremental = new IncrementalSnapshots(settings, client, mapper, rows, snapshotProgress);
     this.heartbeats = new Heartbeats(settings, clock);
     this.offsets = new StoredOffsets(settings, sourcePartitions, context.offsetStorageReader());
-    this.delivery = new DeliveryProgress(settings, shards);
+    this.delivery = new DeliveryProgress(settings, shards, losses);
+    var publications =
+        new PublicationProgress(settings, sourcePartitions, delivery, acknowledgements);
+    var infos = new FeedInfoReader(settings);
     this.failover =
         settings.node().hasHubs() ? new HubFailover(settings, shards, sourcePartitions) : null;
     this.reporter =
         new ProgressReporter(
-            settings.readerName(shards), client, offsets, delivery, heartbeats, failover);
+            settings.readerName(shards),
+            client,
+            offsets,
+            delivery,
+            publications,
+            heartbeats,
+            failover);
     this.planner =
         new ResumePlanner(
             settings,
             sourcePartitions,
             client,
             offsets,
+            infos,
             delivery,
             metrics,
             failover,
@@ -137,6 +155,7 @@ final class StartedSource implements AutoCloseable {
                 metrics,
                 signal,
                 from,
+                !planner.feed().collections().isEmpty(),
                 transactions::endTransaction);
     this.streams =
         new FeedStreams(
@@ -148,7 +167,18 @@ final class StartedSource implements AutoCloseable {
             heartbeats,
             metrics,
             transactions);
-    this.snapshots = new SnapshotStage(settings, mappers, rows, streams, snapshotProgress, metrics);
+    this.snapshots =
+        new SnapshotStage(
+            settings,
+            () -> client,
+            infos,
+            mappers,
+            rows,
+            streams,
+            acknowledgements,
+            snapshotProgress,
+            metrics);
+    this.monitor = new CollectionMonitor(settings, infos, streams, snapshots);
   }
 
   private static List<SourcePartition> partitions(SourceSettings settings, List<Integer> shards) {
@@ -167,7 +197,6 @@ final class StartedSource implements AutoCloseable {
   private void continueOn(DefraClient hub) {
     client = hub;
     incremental.continueOn(hub);
-    reporter.continueOn(hub);
   }
 
   List<SourceRecord> poll() throws InterruptedException {
@@ -215,7 +244,8 @@ final class StartedSource implements AutoCloseable {
       if (e.code() == ErrorCode.FEED_GONE && planner.isFeedReplaced()) {
         planAgain();
       } else if (e.code() == ErrorCode.FEED_GONE && settings.snapshotMode().isRepeated()) {
-        LOG.warn("The next feed entries have expired ({}): taking a new snapshot", e.getMessage());
+        LOG.warn("The feed cannot be resumed ({}): taking a new snapshot", e.getMessage());
+        planner.noteGone(e);
         snapshotAgain();
       } else if (Backoff.isRetryable(e)) {
         retryAt = System.nanoTime() + backoff.failed(e).toNanos();
@@ -260,7 +290,7 @@ final class StartedSource implements AutoCloseable {
 
   private List<SourceRecord> pollOnce() throws InterruptedException {
     if (phase instanceof TaskPhase.Switching switching) {
-      if (!offsets.read().entrySet().containsAll(switching.offsets().entrySet())) {
+      if (!switching.offsets().isOver(offsets::read)) {
         retryAt = System.nanoTime() + OFFSET_WAIT.toNanos();
         return List.of();
       }
@@ -275,8 +305,13 @@ final class StartedSource implements AutoCloseable {
         return begun;
       }
     }
-    if (reporter.isDue()) {
-      List<SourceRecord> idle = reporter.report(planner.feed(), streams);
+    boolean isReportDue = reporter.isDue();
+    if ((isReportDue || monitor.isDue())
+        && monitor.check(client, phase instanceof TaskPhase.Streaming)) {
+      phase = new TaskPhase.SnapshotsDue(System.nanoTime());
+    }
+    if (isReportDue) {
+      List<SourceRecord> idle = reporter.report(planner.feed(), monitor.feed(), streams);
       if (!idle.isEmpty()) {
         transactions.endBatch(idle);
         return idle;
@@ -339,14 +374,31 @@ final class StartedSource implements AutoCloseable {
     ResumePlanner.Decision decision = planner.plan(isReadAgain);
     mapper.setFeedPartial(planner.feed().isPartial());
     if (decision instanceof ResumePlanner.Resume resume) {
+      noteTimeLosses();
+      monitor.reset(planner.feed());
+      reporter.restart(client, resume.plan().derivedFeeds());
       resume(resume.plan());
       return recordsOf(resume.unstored());
     }
     Map<SourcePartition, SourceOffset> moved = ((ResumePlanner.Switch) decision).offsets();
     LOG.info(
         "Continuing in feed {} once Connect has stored the offsets {}", planner.feed().id(), moved);
-    phase = new TaskPhase.Switching(moved);
-    return recordsOf(moved);
+    List<SourceRecord> records = recordsOf(moved);
+    phase = new TaskPhase.Switching(new OffsetWait(moved, records, acknowledgements));
+    return records;
+  }
+
+  /** Finds the collections whose times are cut, also in events from before this start. */
+  private void noteTimeLosses() throws InterruptedException {
+    if (!settings.eventFormat().usesConnectTimeTypes()) {
+      return;
+    }
+    for (String collection : settings.collections()) {
+      CollectionDescription active = versions.active(collection);
+      if (active != null) {
+        losses.noteTimes(settings.topic(collection), active);
+      }
+    }
   }
 
   private List<SourceRecord> recordsOf(Map<SourcePartition, SourceOffset> unstored) {
@@ -356,9 +408,17 @@ final class StartedSource implements AutoCloseable {
   }
 
   private void resume(ResumePlan plan) {
-    plan.streamed().forEach(streams::add);
-    plan.unread()
-        .forEach((partition, from) -> snapshots.add(client, planner.feed(), partition, from));
+    plan.streamed()
+        .forEach(
+            (partition, at) -> {
+              Boolean hasDeletes = plan.replays().get(partition);
+              if (hasDeletes == null) {
+                streams.add(partition, at);
+              } else {
+                snapshots.addReplay(planner.feed(), partition, at, hasDeletes);
+              }
+            });
+    plan.unread().forEach((partition, from) -> snapshots.add(planner.feed(), partition, from));
     if (snapshots.isEmpty()) {
       snapshotProgress.initialSkipped(planner.feed().id());
     }
@@ -395,7 +455,7 @@ final class StartedSource implements AutoCloseable {
       phase = new TaskPhase.Snapshotting(System.nanoTime());
       snapshots.begin(planner.feed().id());
     }
-    List<SourceRecord> records = snapshots.poll(wait);
+    List<SourceRecord> records = snapshots.poll(planner.feed(), wait);
     if (records == null) {
       return List.of();
     }

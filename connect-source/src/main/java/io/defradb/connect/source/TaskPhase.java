@@ -1,9 +1,5 @@
 package io.defradb.connect.source;
 
-import io.defradb.connect.source.offset.SourceOffset;
-import io.defradb.connect.source.offset.SourcePartition;
-import java.util.Map;
-
 /**
  * A state of the Kafka source task's state machine: planning where to resume, waiting for
  * snapshots, taking snapshots, or streaming. Each state has the data that only it needs. Times are
@@ -22,7 +18,7 @@ sealed interface TaskPhase {
    * of the new hub can show older states. A task that crashed after sending some, and resumed on
    * the former hub, would never send the newer states again.
    */
-  record Switching(Map<SourcePartition, SourceOffset> offsets) implements TaskPhase {}
+  record Switching(OffsetWait offsets) implements TaskPhase {}
 
   /** Snapshots are necessary, and begin after the configured delay. */
   record SnapshotsDue(long beginAt) implements TaskPhase {}

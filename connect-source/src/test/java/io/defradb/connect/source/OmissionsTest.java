@@ -59,4 +59,20 @@ class OmissionsTest {
     assertThat(settings.omissions().of("A"))
         .isEqualTo("column.mask.hash.SHA-256.with.salt.[hidden]");
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "field.exclude.list,n,false,false",
+    "skipped.operations,d,true,false",
+    "message.key.columns,A:n,true,true",
+    "errors.tolerance,all,true,true",
+    "transforms,unknown,true,true"
+  })
+  void givenASetting_thenItIsKnownWhetherItOmitsDocumentsAndErasures(
+      String key, String value, boolean omitsDocuments, boolean omitsErasures) {
+    var omissions = SourceSettings.of(Map.of("topic.prefix", "p", key, value)).omissions();
+
+    assertThat(!omissions.ofDocuments("A").isEmpty()).isEqualTo(omitsDocuments);
+    assertThat(!omissions.ofErasures("A").isEmpty()).isEqualTo(omitsErasures);
+  }
 }

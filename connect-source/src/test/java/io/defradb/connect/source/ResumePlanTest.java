@@ -3,6 +3,7 @@ package io.defradb.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.SnapshotParts;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
@@ -10,6 +11,7 @@ import io.defradb.connect.source.settings.SourceSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +47,37 @@ class ResumePlanTest {
     for (int i = 0; i < settings.length; i += 2) {
       given.put(settings[i], settings[i + 1]);
     }
-    return new ResumePlan(SourceSettings.of(given), List.of(OLD, NEW), stored, feed, isReadAgain);
+    return new ResumePlan(
+        SourceSettings.of(given),
+        List.of(OLD, NEW),
+        stored,
+        feed,
+        isReadAgain,
+        stored.values().stream()
+            .map(offset -> offset.lineage().derivedFeeds())
+            .reduce(DerivedFeeds.NONE, DerivedFeeds::merge),
+        Set.of());
+  }
+
+  private static SourceOffset.Snapshotting derived(SourceOffset.Snapshotting offset) {
+    return offset.with(offset.lineage().with(DerivedFeeds.parse("feed-1")));
+  }
+
+  /** The other partition has noticed the older copy, whose feed has since grown beyond 7. */
+  @Test
+  void
+      givenAnOffsetFromBeforeADerivedFeed_whenPlanned_thenOnlyItsPartitionIsReadAgainUnderThatId() {
+    SourceOffset.Streaming before = streaming("feed", 7).withCompleteAfter(0);
+    SourceOffset.Streaming since = before.with(before.lineage().with(DerivedFeeds.parse("feed-1")));
+    Map<SourcePartition, SourceOffset> stored = Map.of(OLD, before, NEW, since);
+
+    ResumePlan plan = plan(stored, "snapshot.mode", "when_needed");
+
+    assertThat(plan.unread()).containsExactly(Map.entry(OLD, derived(snapshot(0))));
+    assertThat(plan.streamed()).containsExactly(Map.entry(NEW, since));
+    assertThatExceptionOfType(ConnectException.class)
+        .isThrownBy(() -> plan(stored))
+        .withMessageContaining("older copy");
   }
 
   @Test
@@ -102,7 +134,7 @@ class ResumePlanTest {
     var all = new ResumePlan.Feed("feed", 9, 10);
     String[] commits = {"snapshot.mode", "when_needed", "output.format", "commit"};
     assertThat(plan(all, false, stored, commits).streamed())
-        .containsEntry(OLD, streaming("feed", 7));
+        .containsEntry(OLD, streaming("feed", 7).withCompleteAfter(SourceOffset.INCOMPLETE));
   }
 
   @Test
@@ -124,7 +156,8 @@ class ResumePlanTest {
                 "feed", SnapshotParts.startedAt(10), "bae-1", Long.MAX_VALUE))) {
       Map<SourcePartition, SourceOffset> stored = Map.of(OLD, AT_SEVEN, NEW, beyond);
       assertThat(plan(stored, "snapshot.mode", "when_needed").unread())
-          .containsExactly(Map.entry(OLD, snapshot(0)), Map.entry(NEW, snapshot(0)));
+          .containsExactly(
+              Map.entry(OLD, derived(snapshot(0))), Map.entry(NEW, derived(snapshot(0))));
       assertThatExceptionOfType(ConnectException.class)
           .isThrownBy(() -> plan(stored))
           .withMessageContaining("ends at seq 9, but has been read up to 10");
@@ -151,7 +184,7 @@ class ResumePlanTest {
   @Test
   void givenCommits_whenNothingWasRead_thenTheFeedIsReadFromItsBeginning() {
     assertThat(plan(Map.of(), "output.format", "commit").streamed())
-        .containsEntry(NEW, streaming("feed", 0));
+        .containsEntry(NEW, streaming("feed", 0).withCompleteAfter(SourceOffset.INCOMPLETE));
   }
 
   @Test

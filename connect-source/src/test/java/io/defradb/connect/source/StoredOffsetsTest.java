@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import io.defradb.connect.source.offset.SourcePartition;
+import io.defradb.connect.source.record.SnapshotMarkers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -102,7 +103,7 @@ class StoredOffsetsTest {
     while (System.nanoTime() < end) {
       List<SourceRecord> polled = task.poll();
       for (SourceRecord record : polled == null ? List.<SourceRecord>of() : polled) {
-        if (record.topic().equals("p.A")) {
+        if (record.topic().equals("p.A") && !SnapshotMarkers.isMarker(record)) {
           return ((Struct) record.key()).getString("docID");
         }
       }

@@ -10,6 +10,7 @@ import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import javax.management.ObjectName;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.header.Header;
@@ -38,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A task that streams from a simulated node, whose log is at position 9 at the start. */
 class StreamingTaskTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final String MARKER = "bae-00000000-0000-5000-8000-000000000000";
   private static final SourcePartition A = new SourcePartition("p", "A", 0, 1);
   private static final SourcePartition B = new SourcePartition("p", "B", 0, 1);
 
@@ -423,20 +426,93 @@ class StreamingTaskTest {
           FakeNode.send(call, 200, "{\"feedId\":\"f\",\"seq\":9}\n" + deleted + "{\"end\":true}\n");
         });
     goOnAt(at(7), A, B);
-    List<SourceRecord> records = read(Map.of("snapshot.mode", "always"), all -> all.size() > 3);
-    assertThat(((Struct) records.get(0).value()).getString("op")).isEqualTo("d");
-    assertThat(records.get(0).sourceOffset())
+    List<SourceRecord> records = read(Map.of("snapshot.mode", "always"), all -> all.size() > 7);
+    assertThat(((Struct) records.get(1).value()).getString("op")).isEqualTo("d");
+    assertThat(records.get(1).sourceOffset())
         .isEqualTo(
             new SourceOffset.Snapshotting("f", SnapshotParts.startedAt(9), "", 7)
+                .marked(new SourceOffset.Mark(9, false))
                 .withCompleteAfter(0)
                 .toMap());
-    assertThat(records.get(1).value()).isNull();
+    assertThat(records.get(2).value()).isNull();
     assertThat(offsets(records))
         .containsEntry(
             A.toPartition(),
             new SourceOffset.Streaming("f", 9, 0, SnapshotParts.startedAt(9))
                 .withCompleteAfter(0)
                 .toMap());
+  }
+
+  /** The records of a snapshot go to all partitions of the topic, and its markers to one. */
+  @Test
+  void givenARepeatedSnapshot_whenARecordIsNotAcknowledged_thenItsEndWaits() throws Exception {
+    node.on(
+        "changes/snapshot",
+        call ->
+            FakeNode.send(
+                call,
+                200,
+                "{\"feedId\":\"f\",\"seq\":9}\n" + living(call, "d0") + "{\"end\":true}\n"));
+    goOnAt(at(7), A);
+    DefraSourceTask task =
+        node.started(Map.of("snapshot.mode", "always", "collection.include.list", "A"), stored);
+    try {
+      List<SourceRecord> first =
+          await().atMost(PATIENCE).until(task::poll, records -> records != null);
+      assertThat(first).extracting(StreamingTaskTest::docId).containsExactly(MARKER, "d0");
+      assertThat(header(first.get(1), "defradb.asOf")).isEqualTo(9L);
+      assertThat(header(first.get(1), "defradb.snapshot")).isEqualTo(true);
+      assertThat(first.get(1).sourceOffset()).containsKey(SourceOffset.LAST_DOC_ID);
+      task.commitRecord(first.get(0), null);
+      for (int poll = 0; poll < 5; poll++) {
+        assertThat(task.poll()).isNull();
+      }
+
+      task.commitRecord(first.get(1), null);
+
+      SourceRecord end = task.poll().get(0);
+      assertThat(header(end, "defradb.snapshot.end"))
+          .as("this node does not say whether it evicts")
+          .isEqualTo("feed=f seq=9 shard=0/1 continues= complete=false")
+          .isEqualTo(header(first.get(0), "defradb.snapshot.begin"));
+      assertThat(end.value()).isNull();
+      assertThat(end.keySchema()).isEqualTo(first.get(1).keySchema());
+      assertThat(end.sourceOffset().get(SourceOffset.SEQ)).isEqualTo(9L);
+      var bean =
+          new ObjectName("io.defradb:type=connector-metrics,context=snapshot,server=p,task=0");
+      assertThat(
+              ManagementFactory.getPlatformMBeanServer()
+                  .getAttribute(bean, "TotalNumberOfEventsSeen"))
+          .isEqualTo(1L);
+    } finally {
+      task.stop();
+    }
+  }
+
+  @Test
+  void givenAGrantAndARevocation_whenStreamed_thenTheDocumentIsReadAndDeletedAsOfTheirEntries() {
+    String grant = entry("access", "A", 10, 10, 0, 1).replace("\"create\"", "\"update\"");
+    String revocation =
+        entry("access", "A", 11, 11, 0, 1)
+            .replace("\"create\"", "\"delete\"")
+            .replace("{\"n\":1}", "null");
+    log = once(grant, revocation);
+    goOnAt(at(9), A, B);
+
+    assertThat(read(Map.of(), all -> true))
+        .extracting(
+            it ->
+                (it.value() instanceof Struct event ? event.get("op") : "tombstone")
+                    + "@"
+                    + header(it, "defradb.asOf"))
+        .containsExactly("r@10", "d@11", "tombstone@11");
+    assertThat(read(Map.of("message.key.columns", "A:n"), all -> true))
+        .as("a revocation has no key")
+        .hasSize(1);
+  }
+
+  private static Object header(SourceRecord record, String name) {
+    return record.headers().lastWithName(name).value();
   }
 
   /** A repeated old delete could follow the new document with the same key. */
@@ -456,7 +532,7 @@ class StreamingTaskTest {
     List<SourceRecord> records =
         read(Map.of("snapshot.mode", "always"), all -> requests.size() > 1);
     assertThat(records.stream().map(record -> ((Struct) record.key()).getString("docID")))
-        .containsExactly("d1", "d1", "d0");
+        .containsExactly(MARKER, "d1", "d1", "d0");
     assertThat(requests.get(0)).contains("deletedAfter=7").doesNotContain("afterDocID");
     assertThat(requests.get(1)).contains("deletedAfter=9", "afterDocID=d0");
   }
@@ -494,7 +570,11 @@ class StreamingTaskTest {
         });
     isGone = true;
     log = since -> entry("document", "A", since + 1, since + 1, 0, 1);
-    assertThat(read(Map.of("snapshot.mode", "always"), all -> true)).isNotEmpty();
+    assertThat(
+            read(
+                Map.of("snapshot.mode", "always"),
+                all -> all.stream().anyMatch(it -> it.value() != null)))
+        .isNotEmpty();
     assertThat(snapshots).hasValue(4); // of two collections
   }
 
@@ -565,7 +645,10 @@ class StreamingTaskTest {
       while (records.isEmpty() || !isAll.test(records)) {
         assertThat(System.nanoTime()).as("polls that gave %s", records).isLessThan(end);
         List<SourceRecord> polled = task.poll();
-        records.addAll(polled == null ? List.of() : polled);
+        if (polled != null) {
+          records.addAll(polled);
+          polled.forEach(record -> task.commitRecord(record, null));
+        }
       }
       return records;
     } catch (InterruptedException e) {
@@ -692,6 +775,7 @@ class StreamingTaskTest {
                 call, 200, "{\"feedId\":\"f\",\"seq\":9}\n" + erasure(8) + "\n{\"end\":true}\n"));
     goOnAt(at(7), A, B);
     assertThat(read(Map.of("snapshot.mode", "always", "skipped.operations", "d"), all -> true))
+        .filteredOn(record -> !docId(record).equals(MARKER))
         .hasSize(2)
         .allSatisfy(
             record ->

@@ -13,28 +13,100 @@ import java.util.zip.CRC32;
  * @param isTranslated whether earlier events of the partition came from another hub
  * @param completeAfter the sequence number after which no document and no value was omitted; 0 =
  *     since a full snapshot
+ * @param isSealed whether the source has itself reached the position, so that no erasure before it
+ *     was skipped; false in an offset that an operator has written
+ * @param derivedFeeds the IDs under which feeds are published
+ * @param hasEvicted whether a node has ever reported that the collection evicts documents
+ * @param revision the state of the collection that the events have reached
  */
-public record Lineage(String supersedes, boolean isTranslated, long completeAfter) {
+public record Lineage(
+    String supersedes,
+    boolean isTranslated,
+    long completeAfter,
+    boolean isSealed,
+    DerivedFeeds derivedFeeds,
+    boolean hasEvicted,
+    Revision revision) {
   /** The lineage of an offset about whose past nothing is known. */
-  public static final Lineage NONE = new Lineage("", false, SourceOffset.INCOMPLETE);
+  public static final Lineage NONE =
+      new Lineage(
+          "", false, SourceOffset.INCOMPLETE, false, DerivedFeeds.NONE, false, Revision.UNKNOWN);
+
+  private static final String DERIVED_FEEDS = "derivedFeeds";
+  private static final String EVICTED = "evicted";
+  private static final String REVISION = "revision";
 
   public Lineage superseding(String sourcePartitions) {
-    return new Lineage(sourcePartitions, isTranslated, completeAfter);
+    return new Lineage(
+        sourcePartitions,
+        isTranslated,
+        completeAfter,
+        isSealed,
+        derivedFeeds,
+        hasEvicted,
+        revision);
   }
 
+  /** Returns a sealed lineage. */
   public Lineage withCompleteAfter(long after) {
-    return new Lineage(supersedes, isTranslated, after);
+    return new Lineage(supersedes, isTranslated, after, true, derivedFeeds, hasEvicted, revision);
+  }
+
+  public Lineage unsealed() {
+    return new Lineage(
+        supersedes,
+        isTranslated,
+        SourceOffset.INCOMPLETE,
+        false,
+        derivedFeeds,
+        hasEvicted,
+        revision);
+  }
+
+  public Lineage with(DerivedFeeds feeds) {
+    return new Lineage(
+        supersedes, isTranslated, completeAfter, isSealed, feeds, hasEvicted, revision);
+  }
+
+  public Lineage with(Revision other) {
+    return new Lineage(
+        supersedes, isTranslated, completeAfter, isSealed, derivedFeeds, hasEvicted, other);
+  }
+
+  /** Returns the lineage after a node has reported whether the collection evicts. */
+  public Lineage evicting(boolean evicts) {
+    return new Lineage(
+        supersedes,
+        isTranslated,
+        completeAfter,
+        isSealed,
+        derivedFeeds,
+        hasEvicted || evicts,
+        revision);
+  }
+
+  /** Returns the facts that outlast a new start of the partition. */
+  public Lineage restarted() {
+    return NONE.superseding(supersedes).with(derivedFeeds).evicting(hasEvicted);
   }
 
   /** Returns the lineage in another hub's feed, where sequence numbers mean something else. */
   Lineage translated() {
-    return new Lineage(supersedes, true, completeAfter == 0 ? 0 : SourceOffset.INCOMPLETE);
+    long after = completeAfter == 0 ? 0 : SourceOffset.INCOMPLETE;
+    return new Lineage(
+        supersedes, true, after, isSealed, derivedFeeds, hasEvicted, Revision.UNKNOWN);
   }
 
   /** Returns the lineage of a partition that has documents of both partitions. */
   Lineage merge(Lineage other) {
     return new Lineage(
-        "", isTranslated || other.isTranslated, Math.max(completeAfter, other.completeAfter));
+        "",
+        isTranslated || other.isTranslated,
+        Math.max(completeAfter, other.completeAfter),
+        isSealed && other.isSealed,
+        derivedFeeds.merge(other.derivedFeeds),
+        hasEvicted || other.hasEvicted,
+        revision.merge(other.revision));
   }
 
   /** Adds the entries to a map that has the position of an offset. */
@@ -45,18 +117,36 @@ public record Lineage(String supersedes, boolean isTranslated, long completeAfte
     if (isTranslated) {
       map.put(SourceOffset.TRANSLATED, true);
     }
-    if (completeAfter != SourceOffset.INCOMPLETE) {
+    if (isSealed) {
       map.put(SourceOffset.COMPLETE_AFTER, completeAfter + checksum(map));
+    }
+    if (!derivedFeeds.equals(DerivedFeeds.NONE)) {
+      map.put(DERIVED_FEEDS, derivedFeeds.toText());
+    }
+    if (hasEvicted) {
+      map.put(EVICTED, true);
+    }
+    if (revision.isKnown()) {
+      map.put(REVISION, revision.toText());
     }
   }
 
   static Lineage parse(Map<String, ?> map) {
-    return new Lineage(
-        map.get(SourceOffset.SUPERSEDES) instanceof String text ? text : "",
-        Boolean.TRUE.equals(map.get(SourceOffset.TRANSLATED)),
-        map.get(SourceOffset.COMPLETE_AFTER) instanceof String text && text.endsWith(checksum(map))
-            ? Long.parseLong(text.substring(0, text.indexOf('@')))
-            : SourceOffset.INCOMPLETE);
+    var lineage =
+        new Lineage(
+            map.get(SourceOffset.SUPERSEDES) instanceof String text ? text : "",
+            Boolean.TRUE.equals(map.get(SourceOffset.TRANSLATED)),
+            SourceOffset.INCOMPLETE,
+            false,
+            map.get(DERIVED_FEEDS) instanceof String text
+                ? DerivedFeeds.parse(text)
+                : DerivedFeeds.NONE,
+            Boolean.TRUE.equals(map.get(EVICTED)),
+            map.get(REVISION) instanceof String text ? Revision.parse(text) : Revision.UNKNOWN);
+    return map.get(SourceOffset.COMPLETE_AFTER) instanceof String text
+            && text.endsWith(checksum(map))
+        ? lineage.withCompleteAfter(Long.parseLong(text.substring(0, text.indexOf('@'))))
+        : lineage;
   }
 
   /**

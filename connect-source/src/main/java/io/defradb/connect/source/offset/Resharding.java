@@ -203,7 +203,9 @@ public final class Resharding {
 
   /** Returns the offset if a single former partition contained all documents. */
   private static SourceOffset same(SourceOffset offset) {
-    return offset instanceof SourceOffset.Streaming at ? at.readTo(at.seq(), 0, at.seen()) : offset;
+    return offset instanceof SourceOffset.Streaming at
+        ? at.readTo(at.seq(), 0, at.seen())
+        : ((SourceOffset.Snapshotting) offset).marked(null);
   }
 
   /**
@@ -248,11 +250,13 @@ public final class Resharding {
     var parts = new SnapshotParts(List.of(), sent);
     Lineage lineage =
         former.stream().map(each -> offsetOf(each).lineage()).reduce(Lineage::merge).orElseThrow();
-    if (!isWhole && !(begin.apply(sourcePartition) instanceof SourceOffset.Snapshotting)) {
+    if (lineage.isSealed()
+        && !isWhole
+        && !(begin.apply(sourcePartition) instanceof SourceOffset.Snapshotting)) {
       lineage = lineage.withCompleteAfter(SourceOffset.INCOMPLETE);
     }
     return isSnapshotLeft
-        ? new SourceOffset.Snapshotting(feed, parts, "", deletedAfter, lineage)
+        ? new SourceOffset.Snapshotting(feed, parts, "", deletedAfter, null, lineage)
         : new SourceOffset.Streaming(feed, seq, 0, parts, again, seen, lineage)
             .readTo(seq, 0, seen);
   }

@@ -18,6 +18,8 @@ public sealed interface SourceOffset {
   String PARTS = "parts";
   String LAST_DOC_ID = "lastDocID";
   String DELETED_AFTER = "deletedAfter";
+  String MARKED_AT = "markedAt";
+  String MARKED_COMPLETE = "markedComplete";
   String AGAIN = "incremental";
   String SEEN_SEQ = "seenSeq";
   String SEEN_TIME = "seenTime";
@@ -34,6 +36,11 @@ public sealed interface SourceOffset {
   Lineage lineage();
 
   SourceOffset with(Lineage other);
+
+  /** Returns the feed ID that the events at this offset have. */
+  default String publishedFeedId() {
+    return lineage().derivedFeeds().publishedId(feedId());
+  }
 
   default long completeAfter() {
     return lineage().completeAfter();
@@ -68,6 +75,18 @@ public sealed interface SourceOffset {
   record Seen(long seq, long micros) {
     public static Seen of(long seq, Instant time) {
       return new Seen(seq, ChronoUnit.MICROS.between(Instant.EPOCH, time));
+    }
+  }
+
+  /**
+   * The content of the marker with which a repeated snapshot has begun.
+   *
+   * @param seq no document of the snapshot is older
+   * @param isComplete whether a consumer may remove the documents that the snapshot lacks
+   */
+  record Mark(long seq, boolean isComplete) {
+    public Mark completeIf(boolean isStillComplete) {
+      return new Mark(seq, isComplete && isStillComplete);
     }
   }
 
@@ -191,12 +210,18 @@ public sealed interface SourceOffset {
    * @param deletedAfter before existing documents, the snapshot reports those that were deleted
    *     after this feed number; {@link Long#MAX_VALUE} = none, as in the first snapshot of a
    *     partition
+   * @param mark {@code null} if no marker was sent for this shard and feed
    */
   record Snapshotting(
-      String feedId, SnapshotParts parts, String lastDocId, long deletedAfter, Lineage lineage)
+      String feedId,
+      SnapshotParts parts,
+      String lastDocId,
+      long deletedAfter,
+      @Nullable Mark mark,
+      Lineage lineage)
       implements SourceOffset {
     public Snapshotting(String feedId, SnapshotParts parts, String lastDocId, long deletedAfter) {
-      this(feedId, parts, lastDocId, deletedAfter, Lineage.NONE);
+      this(feedId, parts, lastDocId, deletedAfter, null, Lineage.NONE);
     }
 
     /** Returns a snapshot that has not begun. */
@@ -215,12 +240,21 @@ public sealed interface SourceOffset {
 
     @Override
     public Snapshotting with(Lineage other) {
-      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, other);
+      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, mark, other);
     }
 
     /** Returns a later position in the same snapshot. */
     public Snapshotting readTo(SnapshotParts parts, String lastDocId) {
-      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, lineage);
+      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, mark, lineage);
+    }
+
+    public Snapshotting marked(@Nullable Mark other) {
+      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, other, lineage);
+    }
+
+    /** Returns whether documents of the partition were published before this snapshot. */
+    public boolean isRepeated() {
+      return deletedAfter < Long.MAX_VALUE;
     }
 
     /** Returns the feed position at which streaming begins after the snapshot. */
@@ -246,14 +280,14 @@ public sealed interface SourceOffset {
 
     @Override
     public Snapshotting inFeed(String otherFeedId) {
-      return new Snapshotting(otherFeedId, parts, lastDocId, deletedAfter, lineage);
+      return new Snapshotting(otherFeedId, parts, lastDocId, deletedAfter, null, lineage);
     }
 
     @Override
     public Snapshotting translated(String otherFeedId, LongUnaryOperator seqs) {
       long deleted = deletedAfter == Long.MAX_VALUE ? deletedAfter : seqs.applyAsLong(deletedAfter);
       return new Snapshotting(
-          otherFeedId, parts.map(seqs), lastDocId, deleted, lineage.translated());
+          otherFeedId, parts.map(seqs), lastDocId, deleted, null, lineage.translated());
     }
 
     @Override
@@ -268,6 +302,10 @@ public sealed interface SourceOffset {
       map.put(LAST_DOC_ID, lastDocId);
       if (deletedAfter < Long.MAX_VALUE) {
         map.put(DELETED_AFTER, deletedAfter);
+      }
+      if (mark != null) {
+        map.put(MARKED_AT, mark.seq());
+        map.put(MARKED_COMPLETE, mark.isComplete());
       }
       putFormer(map, this, parts);
       return map;
@@ -305,7 +343,11 @@ public sealed interface SourceOffset {
       }
       long deletedAfter =
           map.get(DELETED_AFTER) instanceof Number number ? number.longValue() : Long.MAX_VALUE;
-      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, lineage);
+      Mark mark =
+          map.get(MARKED_AT) instanceof Number seq
+              ? new Mark(seq.longValue(), Boolean.TRUE.equals(map.get(MARKED_COMPLETE)))
+              : null;
+      return new Snapshotting(feedId, parts, lastDocId, deletedAfter, mark, lineage);
     }
     if (map.get(SEQ) instanceof Number seq && seq.longValue() >= 0) {
       int index = map.get(INDEX) instanceof Number number ? number.intValue() : 0;

@@ -9,8 +9,8 @@ import org.apache.kafka.connect.data.Struct;
  * event. Its first change feed entry has the image before, its last one the image after. An
  * instance can also represent a document of a snapshot.
  *
- * @param op {@code c}, {@code u} or {@code d}; {@code r} for a document of a snapshot; {@link
- *     #LATE}; {@link #SCHEMA}
+ * @param op {@code c}, {@code u} or {@code d}; {@code r} for a document of a snapshot or a grant;
+ *     {@link #LATE}; {@link #SCHEMA}
  * @param order number of the change in its source partition and transaction, from 1
  * @param conflicts conflicting values in the change
  * @param totalOrder the same as {@code order}, among the changes of all collections

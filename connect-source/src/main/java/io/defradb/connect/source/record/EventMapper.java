@@ -33,17 +33,11 @@ public final class EventMapper {
   /** The header of the records that erase a document. */
   public static final String ERASED = "defradb.erased";
 
-  /**
-   * The header of events from a node that has evicted documents, so that its feed replaces no
-   * earlier feed.
-   */
-  private static final String PARTIAL = "defradb.partial";
+  /** The header with the position as of which a record shows its document. */
+  private static final String AS_OF = "defradb.asOf";
 
-  /** The header with the group's name, in topics whose events can come from several feeds. */
-  private static final String GROUP = "defradb.group";
-
-  /** The prefix of Debezium's headers that identify a record's sender. */
-  private static final String CONTEXT = "__debezium.context.";
+  /** The header of the records of a repeated snapshot. */
+  private static final String REPEATED = "defradb.snapshot";
 
   /** The header with the DocID, in records whose key consists of fields. */
   private static final String DOC_ID = "defradb.docID";
@@ -52,12 +46,12 @@ public final class EventMapper {
   private static final String STREAMED = "false";
 
   private final SourceSettings settings;
-  private final String task;
+
   private final String version;
   private final Clock clock;
   private final VersionSchemas schemas;
   private final ClaimCheck claimCheck;
-  private boolean isFeedPartial;
+  private SenderHeaders sender;
   private @Nullable SourcePartition lastSourcePartition;
   private Map<String, Object> lastPartition = Map.of();
 
@@ -67,7 +61,7 @@ public final class EventMapper {
   public EventMapper(
       SourceSettings settings, int task, String version, Clock clock, VersionSchemas schemas) {
     this.settings = settings;
-    this.task = String.valueOf(task);
+    this.sender = new SenderHeaders(settings, String.valueOf(task), false);
     this.version = version;
     this.clock = clock;
     this.schemas = schemas;
@@ -76,7 +70,11 @@ public final class EventMapper {
 
   /** Sets whether the node has evicted entries of the feed that is read. */
   public void setFeedPartial(boolean isPartial) {
-    isFeedPartial = isPartial;
+    sender = new SenderHeaders(settings, sender.task(), isPartial);
+  }
+
+  SenderHeaders sender() {
+    return sender;
   }
 
   /** Returns the DocID of a record about a document; {@code null} for other records. */
@@ -88,6 +86,16 @@ public final class EventMapper {
     return record.key() instanceof Struct key && key.schema().field("docID") != null
         ? key.getString("docID")
         : null;
+  }
+
+  /**
+   * Returns whether a change has records in its collection's topic. An erasure and a revocation
+   * have no values, and so no key that consists of fields.
+   */
+  public boolean hasKey(Change<?> entry) {
+    boolean lacksValues =
+        entry.isErased() || (entry.kind() == Change.Kind.ACCESS && entry.op() == Change.Op.DELETE);
+    return !lacksValues || settings.eventFormat().keys().of(entry.collection()).isEmpty();
   }
 
   /** Begins to collect the changes of a collection in one transaction. */
@@ -109,7 +117,11 @@ public final class EventMapper {
       SourceOffset after,
       List<SourceRecord> records) {
     if (settings.format() != OutputFormat.COMMIT || change.last().isErased()) {
+      int first = records.size();
       add(sourcePartition, feedId, change, STREAMED, reached, after, records);
+      if (change.last().kind() == Change.Kind.ACCESS) {
+        addPosition(records.subList(first, records.size()), change.last().seq(), false);
+      }
       return;
     }
     Change<Struct> entry = change.last();
@@ -122,18 +134,31 @@ public final class EventMapper {
    * Adds the records of one document of a snapshot; a deleted document becomes a delete event.
    *
    * @param snapshot {@code first}, {@code true}, {@code last} or {@code incremental}
+   * @param asOf the position of the feed at which the document was read
    */
   public void read(
       SourcePartition sourcePartition,
-      String feedId,
       Change<Struct> document,
       String snapshot,
+      long asOf,
       SourceOffset reached,
       SourceOffset after,
       List<SourceRecord> records) {
     String op = document.op() == Change.Op.DELETE ? "d" : "r";
     var change = new DocumentChange(op, document, document, 0);
-    add(sourcePartition, feedId, change, snapshot, reached, after, records);
+    int first = records.size();
+    add(sourcePartition, after.publishedFeedId(), change, snapshot, reached, after, records);
+    boolean isRepeated = reached instanceof SourceOffset.Snapshotting at && at.isRepeated();
+    addPosition(records.subList(first, records.size()), asOf, isRepeated);
+  }
+
+  private static void addPosition(List<SourceRecord> records, long asOf, boolean isRepeated) {
+    for (SourceRecord record : records) {
+      record.headers().addLong(AS_OF, asOf);
+      if (isRepeated) {
+        record.headers().addBoolean(REPEATED, true);
+      }
+    }
   }
 
   private void add(
@@ -145,6 +170,18 @@ public final class EventMapper {
       SourceOffset after,
       List<SourceRecord> records) {
     Change<Struct> entry = change.last();
+    if (entry.isErased() && settings.hasConflictEvents()) {
+      SourceOffset offset = hasKey(entry) ? reached : after;
+      records.add(
+          new ConflictEvents(settings, schemas).tombstone(sourcePartition, entry, offset.toMap()));
+    }
+    if (!hasKey(entry)) {
+      LOG.warn(
+          "The document {} of {} was erased or may no longer be read. Its key is unknown, so its records stay unless its delete was sent before",
+          entry.docId(),
+          entry.collection());
+      return;
+    }
     if (entry.isErased()) {
       erase(sourcePartition, feedId, change, snapshot, reached, after, records);
       return;
@@ -199,10 +236,7 @@ public final class EventMapper {
     }
   }
 
-  /**
-   * Adds a delete without values, and a tombstone for each topic that may have values of the
-   * document.
-   */
+  /** Adds a delete without values, and a tombstone. */
   private void erase(
       SourcePartition sourcePartition,
       String feedId,
@@ -213,17 +247,6 @@ public final class EventMapper {
       List<SourceRecord> records) {
     Change<Struct> entry = change.last();
     EventSchemas types = EventImages.of(schemas, change).types();
-    if (!types.keyFields().isEmpty()) {
-      LOG.warn(
-          "The key of the erased document {} is unknown, so no tombstone reaches its records in {}"
-              + " unless it was deleted and read before",
-          entry.docId(),
-          types.topic());
-    }
-    if (settings.hasConflictEvents()) {
-      records.add(
-          new ConflictEvents(settings, schemas).tombstone(sourcePartition, entry, reached.toMap()));
-    }
     Struct value =
         switch (settings.format()) {
           case DOCUMENT -> null;
@@ -325,22 +348,12 @@ public final class EventMapper {
     if (entry.isErased()) {
       headers.addBoolean(ERASED, true);
     }
-    if (isFeedPartial) {
-      headers.addBoolean(PARTIAL, true);
-    }
-    if (settings.isOneOfMany() || offset.lineage().isTranslated()) {
-      headers.addString(GROUP, settings.group());
-    }
-    if (settings.eventFormat().areHeadersExtended()) {
-      headers.addString(CONTEXT + "connectorLogicalName", settings.topicPrefix());
-      headers.addString(CONTEXT + "connectorName", settings.name());
-      headers.addString(CONTEXT + "taskId", task);
-    }
+    sender.addTo(headers, offset);
     return new EventRecord(
         partition(sourcePartition),
         offset.toMap(),
-        types,
-        entry,
+        types.topic(),
+        31 * entry.docId().hashCode() + Long.hashCode(entry.seq()),
         types.key(entry.docId(), keyed),
         schema,
         value,

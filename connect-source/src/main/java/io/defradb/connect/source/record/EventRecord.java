@@ -1,6 +1,5 @@
 package io.defradb.connect.source.record;
 
-import io.defradb.client.Change;
 import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
@@ -20,13 +19,13 @@ final class EventRecord extends SourceRecord {
   private final int hash;
 
   /**
-   * @param headers must contain {@link EventMapper#SEQ}
+   * @param hash derived from the key and the headers only
    */
   EventRecord(
       Map<String, Object> partition,
       Map<String, Object> offset,
-      EventSchemas types,
-      Change<?> entry,
+      String topic,
+      int hash,
       Struct key,
       @Nullable Schema schema,
       @Nullable Object value,
@@ -34,15 +33,15 @@ final class EventRecord extends SourceRecord {
     super(
         partition,
         offset,
-        types.topic(),
+        topic,
         null,
-        types.key(),
+        key.schema(),
         key,
         schema,
         value,
         System.currentTimeMillis(), // as the producer would set it, for transforms
         headers);
-    this.hash = 31 * entry.docId().hashCode() + Long.hashCode(entry.seq());
+    this.hash = hash;
   }
 
   /**

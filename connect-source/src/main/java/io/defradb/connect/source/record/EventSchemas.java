@@ -54,11 +54,8 @@ public record EventSchemas(
                         collection.mask(field, masks) == null ? kind : masked(kind), eventFormat)));
     Schema rowSchema = row.build();
     List<String> keyFields = eventFormat.keys().of(collection.name());
-    SchemaBuilder key = SchemaBuilder.struct().name(name + ".Key").version(1);
+    SchemaBuilder key = keyBuilder(name);
     keyFields.forEach(field -> key.field(field, rowSchema.field(field).schema()));
-    if (keyFields.isEmpty()) {
-      key.field("docID", Schema.STRING_SCHEMA);
-    }
     Schema source = sourceSchema();
     Schema transaction =
         SchemaBuilder.struct()
@@ -90,7 +87,7 @@ public record EventSchemas(
                     new Column(rowSchema.field(field), kind, collection.mask(field, masks))));
     return new EventSchemas(
         topic,
-        key.build(),
+        keyFields.isEmpty() ? docIdKey(name) : key.build(),
         keyFields,
         rowSchema,
         source,
@@ -98,6 +95,15 @@ public record EventSchemas(
         envelope,
         CommitRows.schema(name),
         columns);
+  }
+
+  /** Returns the schema of a key that is the DocID, given the prefix of its name. */
+  static Schema docIdKey(String name) {
+    return keyBuilder(name).field("docID", Schema.STRING_SCHEMA).build();
+  }
+
+  private static SchemaBuilder keyBuilder(String name) {
+    return SchemaBuilder.struct().name(name + ".Key").version(1);
   }
 
   /** Returns the schemas in which some fields of the row and of the key have other types. */

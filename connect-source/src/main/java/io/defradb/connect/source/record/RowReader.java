@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.defradb.client.ImageReader;
 import io.defradb.connect.source.record.EventSchemas.Column;
+import io.defradb.connect.source.settings.EventFormat;
 import io.defradb.connect.source.settings.FieldMask;
 import io.defradb.document.DateTimes;
 import io.defradb.document.FieldKind;
@@ -33,10 +34,16 @@ public final class RowReader implements ImageReader<Struct> {
   private static final JsonFactory JSON = new JsonFactory();
 
   private final VersionSchemas schemas;
+  private final ValueLosses losses = new ValueLosses();
   private final Set<List<String>> warned = ConcurrentHashMap.newKeySet();
 
   public RowReader(VersionSchemas schemas) {
     this.schemas = schemas;
+  }
+
+  /** Returns the losses in the rows that were read. */
+  public ValueLosses losses() {
+    return losses;
   }
 
   @Override
@@ -89,6 +96,7 @@ public final class RowReader implements ImageReader<Struct> {
         } else {
           warnOnce(
               types, field, "has a null in a list without nulls, which is sent as zero or empty");
+          losses.note(types.topic(), "zero or empty for a null in the list " + field);
           items.add(zero(element));
         }
       }
@@ -103,7 +111,7 @@ public final class RowReader implements ImageReader<Struct> {
               : json.getDoubleValue();
       case FLOAT32 -> Float.parseFloat(json.getText()); // a double would be rounded twice
       case JSON -> jsonText(json);
-      case BLOB -> schemas.eventFormat().binary().of(json.getText());
+      case BLOB -> blob(json.getText(), types, field);
       case DATE_TIME -> time(json.getText(), types, field);
       default -> json.getText();
     };
@@ -126,10 +134,21 @@ public final class RowReader implements ImageReader<Struct> {
     return text.toString();
   }
 
+  private Object blob(String hex, EventSchemas types, String field) {
+    EventFormat.Binary encoding = schemas.eventFormat().binary();
+    if (!encoding.keeps(hex)) {
+      losses.note(
+          types.topic(),
+          "binary.handling.mode for a value of " + field + " that is not whole bytes");
+    }
+    return encoding.of(hex);
+  }
+
   private Object time(String text, EventSchemas types, String field) {
     if (!schemas.eventFormat().usesConnectTimeTypes()) {
       return text;
     }
+    losses.note(types.topic(), ValueLosses.TIMES);
     Instant time = DateTimes.instant(text);
     if (!time.equals(time.truncatedTo(ChronoUnit.MILLIS))) {
       warnOnce(

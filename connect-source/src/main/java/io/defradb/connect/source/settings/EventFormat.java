@@ -70,6 +70,11 @@ public record EventFormat(
       };
     }
 
+    /** Returns whether {@link #of} keeps a value, which is not so if it has to guess the bytes. */
+    public boolean keeps(String hex) {
+      return this == HEX || (hex.length() % 2 == 0 && hex.chars().allMatch(HexFormat::isHexDigit));
+    }
+
     /**
      * Decodes hexadecimal digits. The node also accepts an odd number; the first byte then has one
      * digit. A peer may have written a text without digits, which must not stop the stream: it is

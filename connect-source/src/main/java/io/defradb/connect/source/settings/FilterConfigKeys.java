@@ -168,7 +168,7 @@ final class FilterConfigKeys {
         Importance.MEDIUM,
         "Documents to read, by their values: a JSON object with a filter as in GraphQL for each"
             + " collection that needs one, such as {\"User\": {\"age\": {\"_gt\": 21}}}."
-            + " The node sends no others, except the update that makes a document stop matching.",
+            + " A document that stops matching gets a delete, and one that begins to match a create.",
         GROUP,
         13,
         Width.LONG,

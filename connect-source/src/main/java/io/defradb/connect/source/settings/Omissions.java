@@ -2,12 +2,14 @@ package io.defradb.connect.source.settings;
 
 import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.document.JsonText;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
@@ -17,24 +19,57 @@ import org.apache.kafka.common.config.AbstractConfig;
 public final class Omissions {
   private static final String ACKS = "producer.override.acks";
   private static final String TOLERANCE = "errors.tolerance";
+  private static final String OWN = "io.defradb.connect.source.transform.";
+  private static final String EXTRACT = OWN + "ExtractNewDocumentState";
+  private static final String INSERT_HEADER = "org.apache.kafka.connect.transforms.InsertHeader";
+  private static final String REGEX_ROUTER = "org.apache.kafka.connect.transforms.RegexRouter";
+  private static final String TIME_ROUTER = "org.apache.kafka.connect.transforms.TimestampRouter";
   private static final Set<String> LOSSLESS_TRANSFORMS =
-      Set.of(
-          "io.defradb.connect.source.transform.ExtractNewDocumentState",
-          "org.apache.kafka.connect.transforms.InsertHeader",
-          "org.apache.kafka.connect.transforms.RegexRouter",
-          "org.apache.kafka.connect.transforms.TimestampRouter");
+      Set.of(EXTRACT, INSERT_HEADER, REGEX_ROUTER, TIME_ROUTER);
+
+  /** The transforms after which an erasure has the topic and the key of its document's events. */
+  private static final Set<String> KEY_PRESERVING_TRANSFORMS =
+      Set.of(EXTRACT, INSERT_HEADER, REGEX_ROUTER, OWN + "VerifyCommit");
 
   private final ChangeFilter filter;
   private final EventFormat format;
   private final String snapshotFilters;
-  private final String general;
+  private final String ofAllValues;
+  private final String ofAllDocuments;
+  private final String ofAllErasures;
+  private final boolean mayMixTopics;
 
   Omissions(Map<String, String> given, AbstractConfig config) {
     this.filter = ChangeFilter.of(config);
     this.format = EventConfigKeys.eventFormat(config);
     this.snapshotFilters = SnapshotConfigKeys.start(config).filters();
-    String own = ofConnector(config, filter);
-    this.general = own.isEmpty() ? ofWorker(given) : own;
+    this.ofAllValues = ofAllValues(filter, format);
+    String ofProducer = ofProducer(given);
+    this.ofAllDocuments =
+        first(
+            ofConnector(config, filter),
+            ofProducer,
+            firstTransform(
+                given,
+                (type, key) ->
+                    !LOSSLESS_TRANSFORMS.contains(type)
+                        || value(given, key + ".delete.tombstone.handling.mode")
+                            .equalsIgnoreCase("drop")));
+    this.ofAllErasures =
+        first(
+            ofProducer,
+            firstTransform(
+                given,
+                (type, key) ->
+                    !KEY_PRESERVING_TRANSFORMS.contains(type)
+                        || !value(given, key + ".route.by.field").isEmpty()));
+    CollectionSelector choice = FilterConfigKeys.collections(config);
+    boolean isSingle = choice.isFixed() && choice.included().size() == 1;
+    this.mayMixTopics =
+        !firstTransform(
+                given,
+                (type, key) -> type.equals(TIME_ROUTER) || (type.equals(REGEX_ROUTER) && !isSingle))
+            .isEmpty();
   }
 
   /** Returns a setting that can omit data of the collection; empty if there is none. */
@@ -44,9 +79,11 @@ public final class Omissions {
       return FilterConfigKeys.FIELDS_EXCLUDED;
     }
     List<FieldMasks.Rule> masks = format.masks().of(collection);
-    if (!masks.isEmpty()) {
-      return masks.get(0).toString();
-    }
+    return masks.isEmpty() ? first(ofAllValues, ofDocuments(collection)) : masks.get(0).toString();
+  }
+
+  /** Returns a setting that can omit whole documents or events; empty if there is none. */
+  public String ofDocuments(String collection) {
     if (!format.keys().of(collection).isEmpty()) { // documents can share a key
       return KeyColumns.KEY;
     }
@@ -57,13 +94,37 @@ public final class Omissions {
         filter.matching().isEmpty()
             || (JsonText.parse(filter.matching()) instanceof Map<?, ?> filters
                 && !filters.containsKey(collection));
-    return isUnfiltered ? general : FilterConfigKeys.FILTER;
+    return isUnfiltered ? ofAllDocuments : FilterConfigKeys.FILTER;
+  }
+
+  /**
+   * Returns a setting with which an erasure can miss its document's key; empty if there is none.
+   */
+  public String ofErasures(String collection) {
+    return format.keys().of(collection).isEmpty() ? ofAllErasures : KeyColumns.KEY;
+  }
+
+  /** Returns whether a transform may spread a collection over topics, or join it with others. */
+  public boolean mayMixTopics() {
+    return mayMixTopics;
+  }
+
+  private static String ofAllValues(ChangeFilter filter, EventFormat format) {
+    if (!filter.fieldsIncluded().isEmpty()) {
+      return FilterConfigKeys.FIELDS_INCLUDED;
+    }
+    if (format.oversize().mode() == EventFormat.Oversize.Mode.CLAIM) {
+      return "event.oversize.handling.mode=claim";
+    }
+    LogicalTyping typing = format.logicalTyping();
+    return typing != null && typing.omitsInvalidValues()
+        ? "event.converting.failure.handling.mode=warn"
+        : "";
   }
 
   private static String ofConnector(AbstractConfig config, ChangeFilter filter) {
     for (String key :
         List.of(
-            FilterConfigKeys.FIELDS_INCLUDED,
             FilterConfigKeys.DOCUMENTS,
             FilterConfigKeys.DOCUMENTS_EXCLUDED,
             FilterConfigKeys.ORIGINS_EXCLUDED)) {
@@ -74,20 +135,13 @@ public final class Omissions {
     if (!Collections.disjoint(filter.skippedOps(), Set.of("c", "u", "d"))) {
       return FilterConfigKeys.SKIPPED_OPERATIONS;
     }
-    if (EventConfigKeys.eventFormat(config).oversize().mode() == EventFormat.Oversize.Mode.CLAIM) {
-      return "event.oversize.handling.mode=claim";
-    }
-    LogicalTyping typing = EventConfigKeys.eventFormat(config).logicalTyping();
-    if (typing != null && typing.omitsInvalidValues()) {
-      return "event.converting.failure.handling.mode=warn";
-    }
     // Blocks may be encrypted, and earlier commits of a document may be missing.
     return config.getString(EventConfigKeys.OUTPUT_FORMAT).equalsIgnoreCase("commit")
         ? "output.format=commit"
         : "";
   }
 
-  private static String ofWorker(Map<String, String> given) {
+  private static String ofProducer(Map<String, String> given) {
     if (value(given, TOLERANCE).equalsIgnoreCase("all")) {
       return TOLERANCE + "=all";
     }
@@ -96,18 +150,23 @@ public final class Omissions {
             .or(() -> WorkerFile.read().map(worker -> worker.getProperty("producer.acks")))
             .orElse("all")
             .strip();
-    if (!acks.equalsIgnoreCase("all") && !acks.equals("-1")) {
-      return "a producer without acks=all";
-    }
+    return acks.equalsIgnoreCase("all") || acks.equals("-1") ? "" : "a producer without acks=all";
+  }
+
+  /** Returns the setting of the first transform whose class and setting match; otherwise empty. */
+  private static String firstTransform(
+      Map<String, String> given, BiPredicate<String, String> test) {
     for (String alias : value(given, "transforms").split(",", -1)) {
       String key = "transforms." + alias.strip();
-      if (!alias.isBlank()
-          && (!LOSSLESS_TRANSFORMS.contains(value(given, key + ".type"))
-              || value(given, key + ".delete.tombstone.handling.mode").equalsIgnoreCase("drop"))) {
+      if (!alias.isBlank() && test.test(value(given, key + ".type"), key)) {
         return key;
       }
     }
     return "";
+  }
+
+  private static String first(String... settings) {
+    return Arrays.stream(settings).filter(setting -> !setting.isEmpty()).findFirst().orElse("");
   }
 
   private static String value(Map<String, String> given, String key) {

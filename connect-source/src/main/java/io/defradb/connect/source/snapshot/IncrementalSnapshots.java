@@ -52,11 +52,7 @@ public final class IncrementalSnapshots {
    * @param after last document that was read, even if it is excluded
    */
   private record Chunk(
-      String feedId,
-      long seq,
-      boolean isLast,
-      String after,
-      Map<String, Change<Struct>> documents) {}
+      long seq, boolean isLast, String after, Map<String, Change<Struct>> documents) {}
 
   private final SourceSettings settings;
   private DefraClient client;
@@ -130,7 +126,8 @@ public final class IncrementalSnapshots {
   }
 
   public void stop(Collection<SourcePartition> sourcePartitions, Progress progress) {
-    if (sourcePartitions.contains(head())) {
+    SourcePartition running = head();
+    if (running != null && sourcePartitions.contains(running)) {
       chunk = null;
     }
     List<SourcePartition> stopped = sourcePartitions.stream().filter(waiting::containsKey).toList();
@@ -232,8 +229,7 @@ public final class IncrementalSnapshots {
     for (Change<Struct> document : held.documents().values()) {
       boolean isEnd = records.size() == held.documents().size() - 1;
       SourceOffset offset = isEnd ? reached.withIncremental(next) : reached;
-      mapper.read(
-          sourcePartition, held.feedId(), document, "incremental", reached, offset, records);
+      mapper.read(sourcePartition, document, "incremental", held.seq(), reached, offset, records);
       snapshotProgress.read(sourcePartition, document.docId());
     }
     chunk = null;
@@ -290,7 +286,7 @@ public final class IncrementalSnapshots {
           documents.put(last, line);
         }
       }
-      return new Chunk(stream.feedId(), stream.seq(), isLast, last, documents);
+      return new Chunk(stream.seq(), isLast, last, documents);
     }
   }
 }

@@ -36,17 +36,19 @@ public final class InitialSnapshots implements AutoCloseable {
    * A batch of one partition.
    *
    * @param end where its stream begins; {@code null} = there are more documents
+   * @param mark the marker with which the snapshot has begun; {@code null} = none
    */
   public record Batch(
       SourcePartition sourcePartition,
       List<SourceRecord> records,
-      SourceOffset.@Nullable Streaming end) {}
+      SourceOffset.@Nullable Streaming end,
+      SourceOffset.@Nullable Mark mark) {}
 
   private final SourceSettings settings;
   private final Consumer<SourcePartition> onBegin;
-  private final Deque<PartitionSnapshot> waiting = new ArrayDeque<>();
-  private final Set<PartitionSnapshot> begun = new HashSet<>();
-  private final Map<Future<List<SourceRecord>>, PartitionSnapshot> running = new LinkedHashMap<>();
+  private final Deque<PartitionRead> waiting = new ArrayDeque<>();
+  private final Set<PartitionRead> begun = new HashSet<>();
+  private final Map<Future<List<SourceRecord>>, PartitionRead> running = new LinkedHashMap<>();
   private @Nullable ExecutorService threads;
   private CompletionService<List<SourceRecord>> reading;
 
@@ -59,7 +61,7 @@ public final class InitialSnapshots implements AutoCloseable {
     this.reading = new ExecutorCompletionService<>(Runnable::run);
   }
 
-  public void add(PartitionSnapshot snapshot) {
+  public void add(PartitionRead snapshot) {
     waiting.add(snapshot);
   }
 
@@ -70,7 +72,7 @@ public final class InitialSnapshots implements AutoCloseable {
 
   /** Returns the partitions that are not complete. */
   public Collection<SourcePartition> sourcePartitions() {
-    return waiting.stream().map(PartitionSnapshot::sourcePartition).toList();
+    return waiting.stream().map(PartitionRead::sourcePartition).toList();
   }
 
   /**
@@ -82,7 +84,7 @@ public final class InitialSnapshots implements AutoCloseable {
   public @Nullable Batch poll(Duration wait) throws InterruptedException {
     startNext();
     Future<List<SourceRecord>> done = reading.poll(wait.toMillis(), TimeUnit.MILLISECONDS);
-    PartitionSnapshot snapshot = done == null ? null : running.remove(done);
+    PartitionRead snapshot = done == null ? null : running.remove(done);
     if (done == null || snapshot == null) {
       return null;
     }
@@ -94,7 +96,10 @@ public final class InitialSnapshots implements AutoCloseable {
         begun.remove(snapshot);
       }
       return new Batch(
-          snapshot.sourcePartition(), records, snapshot.isEnded() ? snapshot.end() : null);
+          snapshot.sourcePartition(),
+          records,
+          snapshot.isEnded() ? snapshot.end() : null,
+          snapshot.mark());
     } catch (ExecutionException e) {
       waiting.addLast(snapshot); // the others continue
       requeueFailed();
@@ -114,7 +119,7 @@ public final class InitialSnapshots implements AutoCloseable {
       reading = new ExecutorCompletionService<>(started);
     }
     while (running.size() < max && !waiting.isEmpty()) {
-      PartitionSnapshot next = waiting.remove();
+      PartitionRead next = waiting.remove();
       if (begun.add(next)) {
         onBegin.accept(next.sourcePartition());
       }
@@ -135,7 +140,7 @@ public final class InitialSnapshots implements AutoCloseable {
    */
   private void requeueFailed() throws InterruptedException {
     for (Future<List<SourceRecord>> other : List.copyOf(running.keySet())) {
-      PartitionSnapshot snapshot = running.get(other);
+      PartitionRead snapshot = running.get(other);
       if (snapshot != null && other.isDone() && isFailed(other)) {
         running.remove(other);
         waiting.addFirst(snapshot);
@@ -181,9 +186,9 @@ public final class InitialSnapshots implements AutoCloseable {
   @Override
   public void close() {
     stopThreads();
-    running.values().forEach(PartitionSnapshot::close);
+    running.values().forEach(PartitionRead::close);
     running.clear();
-    waiting.forEach(PartitionSnapshot::close);
+    waiting.forEach(PartitionRead::close);
     waiting.clear();
     begun.clear();
   }

@@ -2,18 +2,14 @@ package io.defradb.connect.source.snapshot;
 
 import io.defradb.client.Change;
 import io.defradb.client.Change.Op;
-import io.defradb.client.DefraClient;
-import io.defradb.client.SnapshotQuery;
 import io.defradb.client.SnapshotStream;
 import io.defradb.connect.source.offset.SnapshotParts;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.EventMapper;
-import io.defradb.connect.source.record.RowReader;
-import io.defradb.connect.source.settings.ChangeFilter;
+import io.defradb.connect.source.record.SnapshotMarkers;
 import io.defradb.connect.source.stream.Backoff;
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.connect.data.Struct;
@@ -22,83 +18,82 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the existing documents of one Kafka Connect source partition (a shard of a collection) as a
- * resumable snapshot. If the partition was read before, it first reports those that were deleted
- * since. After an interruption it resumes after the last existing document that was read, as a new
- * part at a later position; the offset of every record contains this position. For one thread.
+ * resumable snapshot. It first reports the erased documents and, if the partition was read before,
+ * those that were deleted since. After an interruption it resumes after the last existing document
+ * that was read, as a new part at a later position; the offset of every record contains this
+ * position. For one thread.
  */
-public final class PartitionSnapshot implements AutoCloseable {
-  private final DefraClient client;
+public final class PartitionSnapshot implements PartitionRead {
+  private final SnapshotLines lines;
   private final EventMapper mapper;
-  private final MeasuredRows rows;
-  private final ChangeFilter filter;
-  private final SourcePartition sourcePartition;
+  private final @Nullable SnapshotMarkers markers;
+  private final boolean canBeComplete;
   private final SourceOffset.Snapshotting from;
-  private final String feedId;
+  private SourceOffset.@Nullable Mark mark;
   private SnapshotParts parts;
   private String lastDocId;
   private @Nullable SnapshotStream<Struct> stream;
   private @Nullable Change<Struct> ahead;
   private boolean isBegun;
-
-  /** The collection's ID; empty until it is found, because the collection may be missing. */
-  private String collectionId = "";
-
   private boolean isEnded;
 
   /**
+   * @param markers {@code null} if the snapshot is not marked
+   * @param canBeComplete whether neither the settings nor the node omit documents
    * @param from where the snapshot begins or resumes; its feed must still be the node's current one
    */
   public PartitionSnapshot(
-      DefraClient client,
+      SnapshotLines lines,
       EventMapper mapper,
-      RowReader rows,
-      ChangeFilter filter,
-      SourcePartition sourcePartition,
+      @Nullable SnapshotMarkers markers,
+      boolean canBeComplete,
       SourceOffset.Snapshotting from) {
-    this.client = client;
+    this.lines = lines;
     this.mapper = mapper;
-    this.rows = new MeasuredRows(rows);
-    this.filter = filter;
-    this.sourcePartition = sourcePartition;
+    this.markers = markers;
+    this.canBeComplete = canBeComplete;
     this.from = from;
-    this.feedId = from.feedId();
+    SourceOffset.Mark sent = from.mark();
+    this.mark = markers == null || sent == null ? null : sent.completeIf(canBeComplete);
     this.parts = from.parts();
     this.lastDocId = from.lastDocId();
     this.isBegun = !lastDocId.isEmpty();
   }
 
-  SourcePartition sourcePartition() {
-    return sourcePartition;
+  @Override
+  public SourcePartition sourcePartition() {
+    return lines.sourcePartition();
   }
 
-  boolean isEnded() {
+  @Override
+  public boolean isEnded() {
     return isEnded;
   }
 
-  /** Returns where the partition's stream begins, after the snapshot has ended. */
-  SourceOffset.Streaming end() {
-    return from.end(parts);
+  @Override
+  public SourceOffset.Streaming end() {
+    return at(lastDocId).end(parts);
   }
 
-  /**
-   * Returns at most {@code max} records, and the tombstone of the last one; fewer if their
-   * documents have about {@code bytesMax} bytes, but at least one.
-   *
-   * @throws DefraException of category RETRY: call again
-   */
-  List<SourceRecord> poll(int max, long bytesMax) throws InterruptedException {
+  @Override
+  public SourceOffset.@Nullable Mark mark() {
+    return mark;
+  }
+
+  @Override
+  public List<SourceRecord> poll(int max, long bytesMax) throws InterruptedException {
     List<SourceRecord> records = new ArrayList<>();
     try {
-      SnapshotStream<Struct> running = open();
+      SnapshotStream<Struct> running = open(records);
       long bytes = 0;
       while (records.size() < max && bytes < bytesMax && !isEnded) {
         Change<Struct> line = ahead;
         ahead = line == null ? null : next(running);
-        bytes += rows.takeBytes();
+        bytes += lines.takeBytes();
         if (line == null) {
           finish();
         } else {
-          report(line, records);
+          report(line, running.seq(), records);
         }
       }
     } catch (DefraException e) {
@@ -110,12 +105,12 @@ public final class PartitionSnapshot implements AutoCloseable {
     return records;
   }
 
-  private void report(Change<Struct> line, List<SourceRecord> records) {
+  private void report(Change<Struct> line, long asOf, List<SourceRecord> records) {
     boolean isLast = ahead == null;
     String place = isLast ? "last" : isBegun ? "true" : "first";
     String read = line.op() == Op.DELETE ? lastDocId : line.docId();
-    mapper.read(
-        sourcePartition, feedId, line, place, at(lastDocId), isLast ? end() : at(read), records);
+    SourceOffset after = isLast && mark == null ? end() : at(read); // otherwise the marker ends it
+    mapper.read(sourcePartition(), line, place, asOf, at(lastDocId), after, records);
     lastDocId = read; // set last, so that a line that cannot be converted yet is read again
     isBegun = true;
     if (isLast) {
@@ -123,8 +118,9 @@ public final class PartitionSnapshot implements AutoCloseable {
     }
   }
 
-  private SourceOffset at(String docId) {
-    return from.readTo(parts, docId);
+  private SourceOffset.Snapshotting at(String docId) {
+    return new SourceOffset.Snapshotting(
+        from.feedId(), parts, docId, from.deletedAfter(), mark, lines.withLosses(from.lineage()));
   }
 
   private void finish() {
@@ -132,60 +128,32 @@ public final class PartitionSnapshot implements AutoCloseable {
     close();
   }
 
-  private SnapshotStream<Struct> open() throws InterruptedException {
+  /** Returns the open stream, and adds the first marker if it is due. */
+  private SnapshotStream<Struct> open(List<SourceRecord> records) throws InterruptedException {
     SnapshotStream<Struct> running = stream;
     if (running != null) {
       return running;
     }
-    if (collectionId.isEmpty()) {
-      collectionId =
-          client
-              .collection(sourcePartition.collection())
-              .path("version")
-              .path("CollectionID")
-              .asText();
+    SourceOffset.Snapshotting reached = at(lastDocId);
+    long deletedAfter = reached.deletesLeftAfter();
+    if (lastDocId.isEmpty()) { // the topic may be older than the offsets and the node's memory
+      deletedAfter = Math.min(deletedAfter, SnapshotLines.ERASURES_ONLY);
     }
-    var query =
-        new SnapshotQuery(
-            List.of(sourcePartition.collection()),
-            sourcePartition.shard(),
-            sourcePartition.shards(),
-            collectionId,
-            lastDocId,
-            0,
-            from.readTo(parts, lastDocId).deletesLeftAfter(),
-            filter.matching());
-    SnapshotStream<Struct> opened = client.snapshot(query, rows);
-    if (!feedId.equals(opened.feedId())) {
-      opened.close();
-      throw new DefraException(
-          ErrorCode.FEED_GONE,
-          "the node's feed has changed since the snapshot began",
-          "FeedID",
-          opened.feedId());
-    }
+    SnapshotStream<Struct> opened = lines.open(reached, lastDocId, deletedAfter);
     stream = opened;
     parts = parts.resumed(lastDocId, opened.seq());
+    if (markers != null && mark == null) {
+      boolean isWhole = lastDocId.isEmpty() && parts.former().isEmpty();
+      var begun = new SourceOffset.Mark(opened.seq(), canBeComplete && isWhole);
+      mark = begun;
+      records.add(markers.begin(sourcePartition(), begun, at(lastDocId)));
+    }
     ahead = next(opened);
     return opened;
   }
 
-  private @Nullable Change<Struct> next(SnapshotStream<Struct> from) {
-    Change<Struct> line = from.next();
-    while (line != null && !isIncluded(line)) {
-      line = from.next();
-    }
-    return line;
-  }
-
-  private boolean isIncluded(Change<Struct> line) {
-    if (line.isErased()) {
-      return true;
-    }
-    boolean isSkipped = line.op() == Op.DELETE && filter.skippedOps().contains("d");
-    return !isSkipped
-        && !from.parts().isSentBefore(line.docId())
-        && filter.hasDocument(line.docId());
+  private @Nullable Change<Struct> next(SnapshotStream<Struct> running) {
+    return lines.next(running, docId -> !from.parts().isSentBefore(docId));
   }
 
   @Override

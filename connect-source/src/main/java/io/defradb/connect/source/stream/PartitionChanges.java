@@ -58,6 +58,8 @@ final class PartitionChanges {
         if (!isCombining) {
           changes.open.clear();
         }
+      } else if (entry.kind() == Kind.ACCESS) {
+        changes.places.add(new Fold(entry));
       }
     }
     List<DocumentChange> result = changes.result();
@@ -92,6 +94,9 @@ final class PartitionChanges {
   }
 
   private static String op(Change<?> first, Change<?> last) {
+    if (last.kind() == Kind.ACCESS && last.op() != Op.DELETE) {
+      return "r";
+    }
     return last.op() == Op.DELETE ? "d" : first.op() == Op.CREATE ? "c" : "u";
   }
 

@@ -2,7 +2,6 @@ package io.defradb.connect.source.stream;
 
 import io.defradb.client.Change;
 import io.defradb.client.ChangePage;
-import io.defradb.client.ChangeQuery;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.metrics.StreamingMetrics;
@@ -12,19 +11,18 @@ import io.defradb.connect.source.record.DocumentChange;
 import io.defradb.connect.source.record.EventMapper;
 import io.defradb.connect.source.record.KeyChanges;
 import io.defradb.connect.source.record.RowReader;
+import io.defradb.connect.source.record.ValueLosses;
 import io.defradb.connect.source.settings.ChangeFilter;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * that its partition has reached. For one thread.
  */
 public final class ShardStream implements AutoCloseable {
-  private static final Duration LONGPOLL = Duration.ofSeconds(10);
 
+  private final SourceSettings settings;
+  private final ValueLosses losses;
   private final EventMapper mapper;
   private final Consumer<SourceRecord> onTransactionEnd;
   private final Map<String, SourcePartition> sourcePartitions = new HashMap<>();
@@ -56,6 +55,7 @@ public final class ShardStream implements AutoCloseable {
   /**
    * @param pageArrivalSignal notified when data is available
    * @param from where each partition resumes; all belong to one feed and one shard
+   * @param hasTransitions whether the node shows where documents enter and leave the task's view
    * @param onTransactionEnd receives the last record of each transaction of the node
    */
   public ShardStream(
@@ -67,7 +67,10 @@ public final class ShardStream implements AutoCloseable {
       SourceMetrics metrics,
       PageArrivalSignal pageArrivalSignal,
       Map<SourcePartition, SourceOffset.Streaming> from,
+      boolean hasTransitions,
       Consumer<SourceRecord> onTransactionEnd) {
+    this.settings = settings;
+    this.losses = rows.losses();
     this.mapper = mapper;
     this.auxiliaryEvents = auxiliaryEvents;
     this.metrics = metrics.streaming();
@@ -89,47 +92,8 @@ public final class ShardStream implements AutoCloseable {
             rows,
             settings.limits(),
             pageArrivalSignal,
-            query(settings, from),
+            FeedQueries.of(settings, from, hasTransitions && !areCommits),
             metrics);
-  }
-
-  private static ChangeQuery query(
-      SourceSettings settings, Map<SourcePartition, SourceOffset.Streaming> from) {
-    SourcePartition any = from.keySet().iterator().next();
-    boolean areSchemasIncluded = settings.hasSchemaChangeEvents() && any.shard() == 0;
-    return new ChangeQuery(
-        from.values().iterator().next().feedId(),
-        from.values().stream().mapToLong(SourceOffset.Streaming::seq).min().orElse(0),
-        "",
-        Math.min(settings.batchSize(), settings.limits().entries() / PageQueue.FULL_PAGES),
-        min(LONGPOLL, settings.node().requestTimeout().dividedBy(2)),
-        from.keySet().stream().map(SourcePartition::collection).toList(),
-        any.shard(),
-        any.shards(),
-        settings.filter().docIds(),
-        settings.filter().origins(),
-        areSchemasIncluded ? Set.of("document", "schema") : Set.of(),
-        settings.format() != OutputFormat.COMMIT && settings.eventFormat().isFolded(),
-        parts(settings),
-        settings.format() == OutputFormat.DOCUMENT,
-        settings.filter().matching());
-  }
-
-  private static Set<String> parts(SourceSettings settings) {
-    boolean areCompared =
-        settings.filter().isUnchangedSkipped() || !settings.eventFormat().keys().isEmpty();
-    Set<String> parts =
-        switch (settings.format()) {
-          case ENVELOPE -> Set.of("before", "after");
-          case DOCUMENT -> areCompared ? Set.of("before", "after") : Set.of("after");
-          case COMMIT -> Set.of("block", "fields", "signature");
-        };
-    if (!settings.hasConflictEvents()) {
-      return parts;
-    }
-    Set<String> more = new HashSet<>(parts);
-    more.add("conflicts");
-    return more;
   }
 
   /** Returns the number of pages read ahead: up to two full ones, or more that are smaller. */
@@ -144,6 +108,11 @@ public final class ShardStream implements AutoCloseable {
   public List<SourceRecord> poll() {
     ChangePage<Struct> page = held == null ? reader.take() : held;
     held = page;
+    if (!losses.isEmpty()) {
+      offsets.replaceAll(
+          (partition, at) ->
+              at.with(losses.applyTo(settings.topic(partition.collection()), at.lineage())));
+    }
     Map<SourcePartition, SourceOffset.Streaming> reached = Map.copyOf(offsets);
     try {
       List<SourceRecord> records = page == null ? List.of() : records(page);
@@ -161,17 +130,18 @@ public final class ShardStream implements AutoCloseable {
   private List<SourceRecord> records(ChangePage<Struct> page) {
     List<SourceRecord> records = new ArrayList<>(page.entries().size());
     List<Change<Struct>> transaction = new ArrayList<>();
+    String feedId = offsets.values().iterator().next().publishedFeedId();
     long id = -1;
     for (Change<Struct> entry : page.entries()) {
       long entryId = entry.place().id();
       if (entryId != id) {
-        transaction(page.feedId(), transaction, records);
+        transaction(feedId, transaction, records);
         transaction.clear();
         id = entryId;
       }
       transaction.add(entry);
     }
-    transaction(page.feedId(), transaction, records);
+    transaction(feedId, transaction, records);
     sourcePartitions.values().forEach(sourcePartition -> advance(sourcePartition, page));
     readSeq = page.lastSeq();
     readTime = page.lastTime();
@@ -199,9 +169,12 @@ public final class ShardStream implements AutoCloseable {
     reader.setFrequentProgress(isWaitedFor);
   }
 
-  /** Adds the progress of an incremental snapshot to all further records of a partition. */
-  public void noteIncremental(SourcePartition sourcePartition, @Nullable String position) {
-    offsets.computeIfPresent(sourcePartition, (key, offset) -> offset.withIncremental(position));
+  /**
+   * Changes what the offsets of all further records of a partition contain besides the position.
+   */
+  public void update(
+      SourcePartition sourcePartition, UnaryOperator<SourceOffset.Streaming> change) {
+    offsets.computeIfPresent(sourcePartition, (key, offset) -> change.apply(offset));
   }
 
   private void transaction(
@@ -265,7 +238,7 @@ public final class ShardStream implements AutoCloseable {
       List<DocumentChange> events = new ArrayList<>(2);
       for (DocumentChange event : planned.at(i)) {
         if (!isFilteredOut(event)) {
-          events.add(marks.count(sourcePartition, event));
+          events.add(mapper.hasKey(event.last()) ? marks.count(sourcePartition, event) : event);
         }
       }
       if (isDone || i < sent) {
@@ -280,7 +253,9 @@ public final class ShardStream implements AutoCloseable {
               sourcePartition, feedId, change, reached, isEvent ? reached : after, records);
       for (int n = 0; n < events.size(); n++) {
         DocumentChange event = events.get(n);
-        marks.beforeEvent(sourcePartition, feedId, event, reached, records);
+        if (mapper.hasKey(event.last())) {
+          marks.beforeEvent(sourcePartition, feedId, event, reached, records);
+        }
         mapper.map(
             sourcePartition,
             feedId,
@@ -365,10 +340,6 @@ public final class ShardStream implements AutoCloseable {
       throw new IllegalStateException("a source partition without an offset: " + sourcePartition);
     }
     return offset;
-  }
-
-  private static Duration min(Duration a, Duration b) {
-    return a.compareTo(b) < 0 ? a : b;
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.defradb.connect.source.transform;
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.record.EventMapper;
+import io.defradb.connect.source.record.SnapshotMarkers;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -140,6 +141,9 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
   public @Nullable R apply(R record) {
     Object value = record.value();
     boolean isErasure = record.headers().lastWithName(EventMapper.ERASED) != null;
+    if (SnapshotMarkers.isMarker(record)) { // it passes wherever deletes become tombstones
+      return deletes.endsWith("tombstone") ? record : null;
+    }
     if (value == null) { // usually preceded by its delete event
       // A rewritten erasure replaces the values itself, and later transforms expect no tombstone.
       boolean isReplaced = isRewritten() && record.headers().lastWithName(EventMapper.SEQ) != null;
@@ -157,7 +161,7 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
       return with(record, envelope, null, null);
     }
     Object row = envelope.get(isDelete ? "before" : "after");
-    if (row == null && isErasure && value instanceof Struct event) {
+    if (row == null && isDelete && value instanceof Struct event) {
       row = new Struct(event.schema().field("before").schema());
     }
     if (row instanceof Struct struct) {

@@ -411,7 +411,7 @@ class EventMapperTest {
     VersionSchemas schemas = schemas(source);
     Change<Struct> document = Changes.parse(DELETED, new RowReader(schemas));
     List<SourceRecord> records = new ArrayList<>();
-    mapper(source, schemas).read(PARTITION, "f", document, "true", BEFORE, AFTER, records);
+    mapper(source, schemas).read(PARTITION, document, "true", 7, BEFORE, AFTER, records);
     return records;
   }
 

@@ -15,6 +15,8 @@ import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ExtractNewDocumentStateTest {
   private static final Schema ROW =
@@ -207,6 +209,19 @@ class ExtractNewDocumentStateTest {
       assertThat(transform.apply(tombstone)).isNull();
       transform.configure(mode("drop"));
       assertThat(transform.apply(tombstone)).isSameAs(tombstone);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"tombstone,true", "rewrite-with-tombstone,true", "rewrite,false", "drop,false"})
+  void givenTheMarkerOfASnapshot_whenExtracted_thenItPassesWhereTombstonesDo(
+      String mode, boolean passes) {
+    var marker = new SourceRecord(Map.of(), Map.of(), "t", null, null, "k", null, null);
+    marker.headers().addString("defradb.snapshot.end", "feed=f");
+    try (var transform = new ExtractNewDocumentState<SourceRecord>()) {
+      transform.configure(Map.of("delete.tombstone.handling.mode", mode));
+
+      assertThat(transform.apply(marker)).isSameAs(passes ? marker : null);
     }
   }
 }

@@ -91,7 +91,7 @@ class SourceSettingsSystemTest {
       String last = create(collection, 40);
       List<Topic.Event> all = events.read(3, PATIENCE);
       assertThat(all).extracting(Topic.Event::docId).containsExactly(wanted, wanted, last);
-      assertThat(all).extracting(Topic.Event::op).containsExactly("r", "u", "c");
+      assertThat(all).extracting(Topic.Event::op).containsExactly("r", "d", "c");
     }
     assertThatThrownBy(
             () ->

@@ -53,7 +53,11 @@ class ConnectorsAfterRestoreTest {
 
         assertThat(visits(node)).containsExactly("2", "1", "1");
         assertThat(read(behind, 4)).containsExactly("a=1", "b=1", "a=2", "c=1");
-        assertThat(read(ahead, 5)).containsExactly("a=1", "b=1", "a=2", "a=2", "c=1");
+        awaitCopy(ahead, "1", "1", "2");
+        assertThat(new TopicCopy(ahead.committed()).ends())
+            .singleElement()
+            .asString()
+            .matches(".* continues=\\w+ complete=true");
         assertThat(headers(behind)).contains("defradb.partial").doesNotContain("defradb.group");
         assertThat(headers(ahead)).as("marks events that can repeat").contains("defradb.group");
 
@@ -61,7 +65,8 @@ class ConnectorsAfterRestoreTest {
         ahead.kill();
         visit(sink, "c");
         assertThat(read(behind, 5)).hasSize(5).endsWith("c=2");
-        assertThat(read(ahead, 6)).hasSize(6).endsWith("c=2");
+        awaitCopy(ahead, "1", "2", "2");
+        assertThat(new TopicCopy(ahead.committed()).ends()).hasSize(1);
         assertThat(deadLetters).isEmpty();
       } finally {
         sink.stop();
@@ -198,6 +203,16 @@ class ConnectorsAfterRestoreTest {
         .map(event -> ((Struct) event.value()).getStruct("after"))
         .map(after -> after.get("id") + "=" + after.get("visits"))
         .toList();
+  }
+
+  /** Waits until a repeated snapshot has ended, and the topic has these counters. */
+  private static void awaitCopy(SourceMember source, String... visits) {
+    repeatUntil(
+        () -> {
+          source.turn();
+          var copy = new TopicCopy(source.committed());
+          return !copy.ends().isEmpty() && copy.column("visits").equals(List.of(visits));
+        });
   }
 
   private static List<SourceRecord> events(SourceMember source) {

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.assertj.core.util.introspection.FieldSupport;
 
 /** A node with a store on disk that can be stopped and restarted at the same address. */
@@ -81,6 +82,29 @@ final class RestartingNode implements AutoCloseable {
   synchronized void restart() {
     node.close();
     node = DefraNode.start(config());
+  }
+
+  /** Copies the files of the stopped node's store to a folder. */
+  synchronized void copyTo(Path target) throws IOException {
+    node.close();
+    copy(folder.resolve("data"), target);
+    node = DefraNode.start(config());
+  }
+
+  /** Replaces the store by a copy of its files, which keeps the ID of the feed. */
+  synchronized void copyFrom(Path source) throws IOException {
+    node.close();
+    FileTrees.delete(folder.resolve("data"));
+    copy(source, folder.resolve("data"));
+    node = DefraNode.start(config());
+  }
+
+  private static void copy(Path source, Path target) throws IOException {
+    try (Stream<Path> files = Files.walk(source)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, target.resolve(source.relativize(file)));
+      }
+    }
   }
 
   /** Loses the node's store, and starts the node again with a restored backup. */

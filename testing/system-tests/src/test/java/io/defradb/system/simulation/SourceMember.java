@@ -7,6 +7,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * offsets of a poll become visible together or not at all. Not thread-safe.
  */
 final class SourceMember {
+  private static final RecordMetadata IN_KAFKA =
+      new RecordMetadata(new TopicPartition("any", 0), 0, 0, 0, 0, 0);
+
   private final Map<String, String> settings;
   private final Random random;
   private int killPercent;
@@ -53,6 +58,7 @@ final class SourceMember {
       for (SourceRecord record : records) {
         committed.add(record);
         offsets.put(Map.copyOf(record.sourcePartition()), record.sourceOffset());
+        task.commitRecord(record, IN_KAFKA);
       }
     }
     if (random.nextInt(100) < killPercent) {
@@ -68,6 +74,13 @@ final class SourceMember {
   /** Restarts the task with changed settings. */
   void reconfigure(Map<String, String> changed) {
     settings.putAll(changed);
+    kill();
+  }
+
+  /** Replaces all offsets, as an operator can, and restarts the task. */
+  void alterOffsets(Map<Map<String, ?>, Map<String, ?>> altered) {
+    offsets.clear();
+    offsets.putAll(altered);
     kill();
   }
 

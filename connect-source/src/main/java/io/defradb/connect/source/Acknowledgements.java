@@ -1,0 +1,80 @@
+package io.defradb.connect.source;
+
+import io.defradb.connect.source.offset.SourcePartition;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * Follows which records Kafka Connect has finished with. Connect reports a record after Kafka has
+ * accepted it, and also if a transform has dropped it or an error was tolerated. Safe for use by
+ * many threads.
+ */
+final class Acknowledgements {
+  /**
+   * The awaited records by source partition. They are compared by value, because a worker that
+   * sends exactly once reports equal records only once. The producer's buffer limits their number.
+   */
+  private final Map<Map<String, ?>, Set<SourceRecord>> awaited = new ConcurrentHashMap<>();
+
+  private final Set<Map<String, ?>> dropped = ConcurrentHashMap.newKeySet();
+  private final Set<Map<String, ?>> published = ConcurrentHashMap.newKeySet();
+  private final AtomicLong commits = new AtomicLong();
+
+  /** Begins to wait for records that have not been passed to Connect yet. */
+  void await(List<SourceRecord> records) {
+    for (SourceRecord record : records) {
+      awaited
+          .computeIfAbsent(record.sourcePartition(), key -> ConcurrentHashMap.newKeySet())
+          .add(record);
+    }
+  }
+
+  /** Ends the wait for the records of a partition. */
+  void forget(SourcePartition partition) {
+    awaited.remove(partition.toPartition());
+    dropped.remove(partition.toPartition());
+  }
+
+  void acknowledge(SourceRecord record, boolean isInKafka) {
+    Map<String, ?> partition = record.sourcePartition();
+    if (!published.contains(partition)) { // a read needs no lock
+      published.add(partition);
+    }
+    Set<SourceRecord> records = awaited.isEmpty() ? null : awaited.get(partition);
+    if (records != null && records.remove(record) && !isInKafka) {
+      dropped.add(partition);
+    }
+  }
+
+  /** Notes that Connect has stored the offsets that it had. */
+  void noteCommit() {
+    commits.incrementAndGet();
+  }
+
+  long commits() {
+    return commits.get();
+  }
+
+  /** Returns whether Connect has finished with all awaited records of a partition. */
+  boolean areAllAcknowledged(SourcePartition partition) {
+    return awaited.getOrDefault(partition.toPartition(), Set.of()).isEmpty();
+  }
+
+  /** Returns whether an awaited record of a partition has not reached Kafka. */
+  boolean hasDropped(SourcePartition partition) {
+    return dropped.contains(partition.toPartition());
+  }
+
+  boolean hasPublished(SourcePartition partition) {
+    return published.contains(partition.toPartition());
+  }
+
+  /** Returns the number of partitions of which Connect has finished with a record. */
+  int publishedCount() {
+    return published.size();
+  }
+}

@@ -1,0 +1,181 @@
+package io.defradb.connect.source;
+
+import io.defradb.client.DefraClient;
+import io.defradb.connect.source.offset.Lineage;
+import io.defradb.connect.source.offset.Revision;
+import io.defradb.connect.source.offset.SourceOffset;
+import io.defradb.connect.source.offset.SourcePartition;
+import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
+import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
+import io.defradb.connect.source.stream.Backoff;
+import io.defradb.error.DefraException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the node periodically for the changes of collections that have no entries in the feed, and
+ * brings the topics up to date. A truncation, a drop or a restore causes a repeated snapshot, and a
+ * switch of the active version an incremental one. For the task's thread.
+ */
+final class CollectionMonitor {
+  private static final Logger LOG = LoggerFactory.getLogger(CollectionMonitor.class);
+  private static final Duration INTERVAL = Duration.ofSeconds(3);
+  private static final Duration CATCH_UP_INTERVAL = Duration.ofMillis(500);
+
+  private final SourceSettings settings;
+  private final FeedInfoReader infos;
+  private final FeedStreams streams;
+  private final SnapshotStage snapshots;
+
+  /** The positions up to which partitions are streamed before their snapshots are repeated. */
+  private final Map<SourcePartition, Long> catchingUp = new HashMap<>();
+
+  private ResumePlan.Feed feed = new ResumePlan.Feed("", 0, 0);
+  private long dueAt;
+
+  CollectionMonitor(
+      SourceSettings settings, FeedInfoReader infos, FeedStreams streams, SnapshotStage snapshots) {
+    this.settings = settings;
+    this.infos = infos;
+    this.streams = streams;
+    this.snapshots = snapshots;
+  }
+
+  /** Begins with the feed of a new plan. */
+  void reset(ResumePlan.Feed planned) {
+    feed = planned;
+    catchingUp.clear();
+    dueAt = System.nanoTime();
+    if (planned.collections().isEmpty()) {
+      LOG.warn(
+          "The node at {} does not report grants, revocations, truncations, drops, version switches, or documents that leave a filter. Upgrade it, or copies of its collections can stay out of date",
+          settings.node().url());
+    }
+  }
+
+  /** Returns the node's last description of the planned feed. */
+  ResumePlan.Feed feed() {
+    return feed;
+  }
+
+  boolean isDue() {
+    return System.nanoTime() - dueAt >= 0;
+  }
+
+  /**
+   * Reads the node's description again.
+   *
+   * @param isStreaming whether all partitions are being streamed; otherwise nothing is repeated
+   * @return whether snapshots were added
+   */
+  boolean check(DefraClient client, boolean isStreaming) throws InterruptedException {
+    dueAt = System.nanoTime() + INTERVAL.toNanos();
+    if (feed.collections().isEmpty()) {
+      return false;
+    }
+    try {
+      ResumePlan.Feed current = infos.read(client);
+      Collection<SourceOffset.Streaming> positions = streams.positions().values();
+      if (!current.id().equals(feed.id())
+          || positions.stream().anyMatch(at -> at.seq() > current.newest())) {
+        return false; // the streams report that their feed is gone
+      }
+      feed = current;
+      return isStreaming && streams.isOpen() && repeatSnapshots(client);
+    } catch (DefraException e) {
+      if (!Backoff.isRetryable(e)) {
+        throw e;
+      }
+      LOG.debug("Reading the state of the collections failed: {}", e.getMessage());
+      return false;
+    }
+  }
+
+  private boolean repeatSnapshots(DefraClient client) throws InterruptedException {
+    Map<SourcePartition, SourceOffset.Streaming> positions = streams.positions();
+    Map<SourcePartition, SourceOffset.Streaming> due = new HashMap<>();
+    positions.forEach(
+        (partition, at) -> {
+          if (!needsSweep(partition, at)) {
+            catchingUp.remove(partition);
+            adopt(partition, at);
+          } else if (at.seq() >= catchingUp.computeIfAbsent(partition, key -> feed.newest())) {
+            due.put(partition, at);
+          } else {
+            dueAt = System.nanoTime() + CATCH_UP_INTERVAL.toNanos();
+          }
+        });
+    if (due.isEmpty()) {
+      return false;
+    }
+    FeedContinuityCheck.requireSame(client, feed, List.copyOf(positions.values()));
+    catchingUp.keySet().removeAll(due.keySet());
+    streams.remove(due.keySet());
+    due.forEach(this::repeat);
+    return true;
+  }
+
+  /** Returns whether documents are gone without events, and a snapshot can tell consumers that. */
+  private boolean needsSweep(SourcePartition partition, SourceOffset at) {
+    Revision sent = at.lineage().revision();
+    return sent.isKnown()
+        && !sent.removals().equals(feed.stateOf(partition).revision().removals())
+        && takesSnapshots(partition)
+        && snapshots.canBeComplete(feed, partition, at);
+  }
+
+  private boolean takesSnapshots(SourcePartition partition) {
+    return settings.format() != OutputFormat.COMMIT
+        && settings.snapshotMode() != SnapshotMode.SINCE
+        && !settings.start().isWithoutData(partition.collection());
+  }
+
+  private void repeat(SourcePartition partition, SourceOffset.Streaming at) {
+    LOG.info("Repeating the snapshot of {} after a truncation, a drop or a restore", partition);
+    CollectionState state = feed.stateOf(partition);
+    if (!state.exists()) {
+      snapshots.addEmpty(feed, partition, at.withIncremental(null));
+      return;
+    }
+    boolean isLossless = settings.omissions().of(partition.collection()).isEmpty();
+    Lineage lineage =
+        at.lineage()
+            .with(state.revision())
+            .withCompleteAfter(isLossless ? 0 : SourceOffset.INCOMPLETE);
+    snapshots.add(
+        feed, partition, SourceOffset.Snapshotting.begin(at.feedId(), at.seq()).with(lineage));
+  }
+
+  /** Stores the collection's state in the offsets of a partition that stays in the stream. */
+  private void adopt(SourcePartition partition, SourceOffset.Streaming at) {
+    CollectionState state = feed.stateOf(partition);
+    Revision sent = at.lineage().revision();
+    Revision current = state.revision();
+    if (!current.isKnown()) {
+      return;
+    }
+    Lineage lineage = at.lineage().evicting(state.evicts()).with(current);
+    if (sent.isKnown() && !sent.removals().equals(current.removals())) {
+      LOG.warn(
+          "Documents of {} may be gone after a truncation, a drop or a restore. They stay in the topic, because the settings or the collection allow no complete snapshot",
+          partition);
+    }
+    if (sent.isKnown() && !sent.values().equals(current.values()) && state.exists()) {
+      if (takesSnapshots(partition)) {
+        streams.readAgain(partition);
+      } else if (settings.format() != OutputFormat.COMMIT) {
+        LOG.warn(
+            "Documents of {} may have other values after a version switch or a restore. The signal execute-snapshot sends them again",
+            partition);
+        lineage = lineage.withCompleteAfter(Math.max(lineage.completeAfter(), feed.newest()));
+      }
+    }
+    streams.noteLineage(partition, lineage);
+  }
+}

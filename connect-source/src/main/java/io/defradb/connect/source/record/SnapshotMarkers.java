@@ -1,0 +1,96 @@
+package io.defradb.connect.source.record;
+
+import io.defradb.connect.source.offset.DerivedFeeds;
+import io.defradb.connect.source.offset.SourceOffset;
+import io.defradb.connect.source.offset.SourcePartition;
+import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.connector.ConnectRecord;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * Creates the tombstones with which a repeated snapshot begins and ends. Their key is a DocID that
+ * no document has, so consumers that do not know them delete nothing. Immutable.
+ */
+public final class SnapshotMarkers {
+  private static final String BEGIN = "defradb.snapshot.begin";
+  private static final String END = "defradb.snapshot.end";
+  private static final String COLLECTION = "defradb.collection";
+  private static final String DOC_ID = "bae-00000000-0000-5000-8000-%012d";
+
+  private final SourceSettings settings;
+  private final SenderHeaders sender;
+  private final List<String> origins;
+
+  /**
+   * @param origins the node's IDs of the feeds from whose backups the current feed was restored
+   */
+  public SnapshotMarkers(SourceSettings settings, EventMapper mapper, Collection<String> origins) {
+    this.settings = settings;
+    this.sender = mapper.sender();
+    this.origins = origins.stream().sorted().toList();
+  }
+
+  /** Returns whether the records of a collection allow markers. */
+  public static boolean areSent(SourceSettings settings, String collection) {
+    return settings.format() != OutputFormat.COMMIT
+        && settings.areTombstonesSent()
+        && settings.eventFormat().keys().of(collection).isEmpty();
+  }
+
+  public static boolean isMarker(ConnectRecord<?> record) {
+    return record.value() == null
+        && (record.headers().lastWithName(BEGIN) != null
+            || record.headers().lastWithName(END) != null);
+  }
+
+  public SourceRecord begin(
+      SourcePartition partition, SourceOffset.Mark mark, SourceOffset offset) {
+    return marker(BEGIN, partition, mark, offset);
+  }
+
+  public SourceRecord end(
+      SourcePartition partition, SourceOffset.Mark mark, SourceOffset.Streaming offset) {
+    return marker(END, partition, mark, offset);
+  }
+
+  private SourceRecord marker(
+      String name, SourcePartition partition, SourceOffset.Mark mark, SourceOffset offset) {
+    var headers = new ConnectHeaders();
+    headers.addString(
+        name,
+        String.format(
+            Locale.ROOT,
+            "feed=%s seq=%d shard=%d/%d continues=%s complete=%b",
+            offset.publishedFeedId(),
+            mark.seq(),
+            partition.shard(),
+            partition.shards(),
+            continued(offset),
+            mark.isComplete()));
+    headers.addString(COLLECTION, partition.collection());
+    sender.addTo(headers, offset);
+    String topic = settings.topic(partition.collection());
+    String docId = String.format(Locale.ROOT, DOC_ID, partition.shard());
+    Struct key =
+        new Struct(EventSchemas.docIdKey(settings.eventFormat().schemaName(topic)))
+            .put("docID", docId);
+    return new EventRecord(
+        partition.toPartition(), offset.toMap(), topic, docId.hashCode(), key, null, null, headers);
+  }
+
+  private String continued(SourceOffset offset) {
+    DerivedFeeds derived = offset.lineage().derivedFeeds();
+    return Stream.concat(origins.stream(), Stream.of(offset.feedId()))
+        .flatMap(feedId -> derived.publishedIds(feedId).stream())
+        .filter(id -> !id.equals(offset.publishedFeedId()))
+        .collect(Collectors.joining(","));
+  }
+}

@@ -1,0 +1,316 @@
+package io.defradb.system.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.db.Transaction;
+import io.defradb.db.feed.Deliveries;
+import io.defradb.engine.DatabaseEngine;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Changes without commits and accidents, after which a copy must still equal its collection. */
+@Tag("slow")
+class SourceCopyTest extends SharedNode {
+  private SourceMember source;
+
+  @AfterEach
+  void stopSource() {
+    source.stop();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"initial,1", "no_data,0"})
+  void givenRemovalsWhileStopped_whenTheOffsetsAreReset_thenTheyReachTheTopic(
+      String mode, int markedSnapshots) {
+    publish("n: Int", "heartbeat.interval.ms=100", 1, 2, 3);
+    assertThat(source.committed())
+        .noneMatch(it -> it.headers().lastWithName("defradb.snapshot") != null);
+    awaitPublication();
+    String order = erase(1);
+    request("mutation { delete_$T(filter: {n: {_eq: 2}}) { n } }");
+    assertThat(call("GET", order, "").at("/topics/0/settled").asBoolean(true)).isFalse();
+
+    source.reconfigure(Map.of("snapshot.mode", mode));
+    source.alterOffsets(Map.of());
+
+    turnUntil(
+        () -> copy().column("n").equals(List.of("3")) && copy().ends().size() == markedSnapshots);
+    assertThat(erasures()).isEqualTo(2);
+    source.kill(); // a new task reports at once
+    turnUntil(() -> call("GET", order, "").at("/topics/0/settled").asBoolean());
+    assertThat(erasures()).isEqualTo(2);
+  }
+
+  @Test
+  void givenAnOffsetThatSkipsAnErasure_whenResumed_thenTheErasureIsSent() {
+    publish("n: Int", "", 1, 2);
+    awaitPublication();
+    erase(1);
+    JsonNode info = call("GET", "/changes/info", "");
+
+    source.alterOffsets(
+        Map.of(
+            source.offsets().keySet().iterator().next(),
+            Map.of(
+                "feedId", info.path("feedId").asText(), "seq", info.path("newestSeq").asLong())));
+
+    awaitColumn("n", "2");
+  }
+
+  @Test
+  void givenFieldsAsTheKey_whenADocumentIsErased_thenNoKeyIsNullAndTheOrderWaitsForTheOperator() {
+    publish("n: Int", "message.key.columns=$T:n", 1);
+    awaitPublication();
+    String order = erase(1);
+    create(2);
+    awaitColumn("n", "1", "2");
+    assertThat(source.committed()).noneMatch(record -> ((Struct) record.key()).get("n") == null);
+
+    source.stop();
+    call("DELETE", "/changes/consumers/" + name + "-%5B0%5D", "");
+    JsonNode status = call("GET", order, "");
+    assertThat(status.path("complete").asBoolean()).isFalse();
+    assertThat(status.at("/topics/0/detail").asText()).contains("message.key.columns");
+
+    call("DELETE", "/changes/consumers/" + name, "");
+    assertThat(call("GET", order, "").has("topics")).isFalse();
+  }
+
+  @Test
+  void givenAFilter_whenDocumentsLeaveAndEnterIt_thenNoValueFromOutsideIsSent() {
+    publish("n: Int", "collection.filter={\"$T\": {\"n\": {\"_lt\": 70}}}", 1);
+    create(77);
+
+    request("mutation { update_$T(filter: {n: {_eq: 1}}, input: {n: 88}) { n } }");
+    request("mutation { update_$T(filter: {n: {_eq: 77}}, input: {n: 2}) { n } }");
+
+    awaitColumn("n", "2");
+    assertThat(source.committed())
+        .filteredOn(record -> record.value() != null)
+        .extracting(record -> (Struct) record.value())
+        .extracting(event -> event.get("op") + " " + event.get("before") + " " + event.get("after"))
+        .containsExactly("r null Struct{n=1}", "d Struct{n=1} null", "c null Struct{n=2}");
+  }
+
+  @Test
+  void givenAnEarlierVersionForAWhile_whenTheLaterIsActiveAgain_thenItsValuesReturn() {
+    publish("n: Int", "", 1);
+    String first = activeVersion();
+    addSchema("extend type $T { mail: String }");
+    String second = activeVersion();
+    assertThat(state().path("versionSwitches").asLong()).as("a new field repeats nothing").isZero();
+    request("mutation { update_$T(input: {mail: \"kept\"}) { n } }");
+    call("POST", "/schema/default", first);
+    request("mutation { update_$T(input: {n: 2}) { n } }");
+    turnUntil(() -> copy().column("n").equals(List.of("2")) && copy().column("mail").isEmpty());
+
+    call("POST", "/schema/default", second);
+
+    awaitColumn("mail", "kept");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenATruncationOrADrop_thenACompleteSnapshotRemovesTheRows(boolean isDrop) {
+    publish("n: Int", "", 1, 2);
+
+    if (isDrop) {
+      node.sendRequest(
+          client -> {
+            client.removeCollections(List.of(name), true);
+            return true;
+          });
+    } else {
+      call("POST", "/collections/" + name + "/truncate?force=true", "");
+    }
+
+    awaitColumn("n");
+    if (isDrop) {
+      addSchema("type $T { n: Int }");
+    }
+    create(3);
+    awaitColumn("n", "3");
+    assertThat(copy().ends()).hasSize(1);
+  }
+
+  @Test
+  void givenAPolicyThatEvicted_whenItIsGone_thenNoSnapshotIsComplete() {
+    addSchema("type $T { n: Int }");
+    call("PUT", "/retention/" + name, "{\"evictAfter\": \"1d\", \"dropUnconfirmed\": true}");
+    create(1);
+    startSource("snapshot.mode=always");
+    awaitColumn("n", "1");
+    call("DELETE", "/retention/" + name, "");
+    assertThat(state().path("evicts").asBoolean(true)).isFalse();
+
+    source.kill();
+
+    turnUntil(() -> !copy().ends().isEmpty());
+    assertThat(copy().ends().get(0)).endsWith("complete=false");
+  }
+
+  /** The task notices the copy while it runs, or by its offsets. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenAnOlderCopyOfTheNode_thenItsFeedIsPublishedUnderANewId(
+      boolean isRestarted, @TempDir Path folder) throws Exception {
+    publish("n: Int", "snapshot.mode=when_needed", 1);
+    String feed = call("GET", "/changes/info", "").path("feedId").asText();
+    node.copyTo(folder.resolve("copy"));
+    create(2);
+    awaitColumn("n", "1", "2");
+    if (isRestarted) {
+      source.stop();
+    }
+
+    node.copyFrom(folder.resolve("copy"));
+    create(3);
+    if (isRestarted) {
+      source.kill();
+    }
+
+    turnUntil(() -> !copy().ends().isEmpty());
+    assertThat(copy().ends().get(0))
+        .matches("feed=%s-1 seq=\\d+ shard=0/1 continues=%s complete=true".formatted(feed, feed));
+    awaitColumn("n", "1", "3");
+    turnUntil(() -> state().at("/publications/0/derivedFeeds").asText().equals(feed + "-1"));
+    source.alterOffsets(Map.of());
+    turnUntil(() -> copy().ends().size() == 2);
+    create(4);
+    awaitColumn("n", "1", "3", "4");
+    SourceRecord last = source.committed().get(source.committed().size() - 1);
+    assertThat(((Struct) last.value()).getStruct("source").get("feedId")).isEqualTo(feed + "-1");
+    assertThat(last.headers().lastWithName("defradb.partial")).isNotNull();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "at: DateTime | | time.precision.mode=connect | time.precision.mode",
+        "at: String | | time.precision.mode=connect |",
+        "photo: Blob | photo: \"abc\" | binary.handling.mode=base64 | binary.handling.mode",
+        "photo: Blob | photo: \"abcd\" | binary.handling.mode=base64 |"
+      })
+  void givenASettingThatCanLoseValues_thenOnlyALossKeepsDocumentsFromEviction(
+      String field, String value, String setting, String obstacle) {
+    addSchema("type $T { n: Int " + field + " }");
+    request("mutation { create_$T(input: {n: 1, " + (value == null ? "" : value) + "}) { n } }");
+    startSource(setting);
+
+    turnUntil(
+        () ->
+            !source.offsets().isEmpty()
+                && (obstacle == null
+                    ? blockingReason().isEmpty()
+                    : blockingReason().contains(obstacle)));
+  }
+
+  private String blockingReason() {
+    DatabaseEngine engine = node.engine();
+    try (Transaction transaction = engine.database().begin(true)) {
+      return Deliveries.of(
+              engine.feedState(),
+              transaction.local(),
+              name,
+              transaction.catalog().requireByName(name))
+          .blockingReason();
+    }
+  }
+
+  /** Adds the type with some documents, and waits until a new source has sent them. */
+  private void publish(String fields, String more, int... numbers) {
+    addSchema("type $T { " + fields + " }");
+    Arrays.stream(numbers).forEach(this::create);
+    startSource(more);
+    turnUntil(() -> copy().column("n").size() == numbers.length);
+  }
+
+  private void startSource(String more) {
+    source =
+        new SourceMember(
+            settings(
+                "name=$T;topic.prefix=$T;collection.include.list=$T;poll.interval.ms=5;"
+                    + "defradb.request.timeout.ms=1000;retriable.restart.connector.wait.ms=100"
+                    + (more.isEmpty() ? "" : ";" + more)),
+            new Random(1),
+            0);
+  }
+
+  private void create(int n) {
+    request("mutation { create_$T(input: {n: " + n + "}) { n } }");
+  }
+
+  /** Erases a document, and returns the path of the order. */
+  private String erase(int n) {
+    String docId =
+        request("{ $T(filter: {n: {_eq: " + n + "}}) { _docID } }")
+            .replaceAll(".*(bae-[-\\w]+).*", "$1");
+    String order = "{\"collection\": \"%s\", \"docIDs\": [\"%s\"]}".formatted(name, docId);
+    return "/erasure/orders/" + call("POST", "/erasure/orders", order).path("order").asText();
+  }
+
+  private long erasures() {
+    return source.committed().stream()
+        .filter(record -> record.headers().lastWithName("defradb.erased") != null)
+        .count();
+  }
+
+  private String activeVersion() {
+    return node.sendRequest(client -> client.collection(name)).at("/schema/VersionID").asText();
+  }
+
+  private JsonNode state() {
+    return call("GET", "/changes/info?connector=" + name + "&collections=" + name, "")
+        .path("collections")
+        .path(name);
+  }
+
+  private void awaitPublication() {
+    turnUntil(() -> !state().path("publications").isEmpty());
+  }
+
+  private static JsonNode call(String method, String path, String body) {
+    return node.sendRequest(
+        client ->
+            client.call(
+                method, path, body.isEmpty() ? null : body.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  private TopicCopy copy() {
+    return new TopicCopy(source.committed());
+  }
+
+  private void awaitColumn(String field, String... values) {
+    turnUntil(() -> copy().column(field).equals(List.of(values)));
+  }
+
+  private void turnUntil(Callable<Boolean> isDone) {
+    await()
+        .atMost(Duration.ofSeconds(40))
+        .pollInSameThread()
+        .pollInterval(Duration.ofMillis(20))
+        .until(
+            () -> {
+              source.turn();
+              return isDone.call();
+            });
+  }
+}
