@@ -171,8 +171,8 @@ public final class RightsStore {
           }
         });
     boolean isOwnerReplaced = false;
-    if (before != null && !before.owner.isEmpty() && !before.owner.equals(after.owner)) {
-      isOwnerReplaced = true;
+    if (before != null && !before.owner.equals(after.owner)) {
+      isOwnerReplaced = !before.isPublic();
       revoked.add(before.isPublic() ? "*" : before.owner);
     }
     listener.changed(collection, docId, isOwnerReplaced, revoked);
