@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 final class DeadLetters {
   private static final long TIMEOUT_SECONDS = 120;
 
+  /** A record stays in its topic, also after its document or the source was corrected. */
+  private static final String WAY_PAST =
+      "If the record itself is wrong or outdated, get past it: set errors.tolerance=all and"
+          + " errors.deadletterqueue.topic.name until it is a dead letter. Its row is then outdated"
+          + " until the document changes again, or the source sends a new snapshot";
+
   private final @Nullable ErrantRecordReporter reporter;
   private final IcebergMetrics metrics;
 
@@ -28,11 +34,12 @@ final class DeadLetters {
     var failure =
         new DataException(
             String.format(
-                "The record of %s-%d at offset %d is rejected: %s",
+                "The record of %s-%d at offset %d is rejected: %s. %s",
                 record.originalTopic(),
                 record.originalKafkaPartition(),
                 record.originalKafkaOffset(),
-                reason.getMessage()));
+                reason.getMessage(),
+                WAY_PAST));
     if (reporter == null) {
       throw failure;
     }

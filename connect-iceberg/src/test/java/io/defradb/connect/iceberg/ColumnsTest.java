@@ -176,6 +176,8 @@ class ColumnsTest extends LakeFixture {
             "schemas.enable",
             "message.key.columns")
         .doesNotContain("8.755");
+    assertThat(lake.deadLetters)
+        .allMatch(error -> error.matches(".*: document [cd]: .*get past it.*new snapshot"));
   }
 
   @Test

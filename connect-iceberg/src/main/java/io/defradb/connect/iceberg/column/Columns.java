@@ -89,7 +89,7 @@ public final class Columns {
     names(fields, before)
         .forEach(
             (field, name) -> {
-              Type type = type(field.schema(), new AtomicInteger());
+              Type type = typeOf(field);
               if (type != null) {
                 evolve(update, before, name, type);
               }
@@ -147,6 +147,11 @@ public final class Columns {
       }
     }
     return names;
+  }
+
+  /** Returns the type of a new column for a field, or null if the field cannot have one. */
+  static @Nullable Type typeOf(Field field) {
+    return type(field.schema(), new AtomicInteger());
   }
 
   private static @Nullable Type type(

@@ -23,6 +23,17 @@ public final class ChangeEvents {
    * @throws RejectedRecordException if the record is not a change event with its schema
    */
   public static @Nullable Change parse(SinkRecord record) {
+    try {
+      return read(record);
+    } catch (RejectedRecordException e) {
+      Header header = record.headers().lastWithName("defradb.docID");
+      String docId =
+          header != null && header.value() instanceof String text ? text : docId(record.key());
+      throw docId == null ? e : new RejectedRecordException(docId, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static @Nullable Change read(SinkRecord record) {
     if (hasHeader(record, "defradb.docID")) {
       // The events of a document whose key changes are in several partitions, without an order.
       throw new RejectedRecordException(

@@ -31,6 +31,9 @@ final class OmittedValues {
               + " is in the way of their list: exclude that field in the source connector");
     }
     SchemaBuilder schema = SchemaBuilder.struct();
+    if (document.schema().parameters() != null) {
+      schema.parameters(document.schema().parameters());
+    }
     document.schema().fields().forEach(field -> schema.field(field.name(), field.schema()));
     var marked = new Struct(schema.field(FIELD, NAMES).build());
     for (Field field : document.schema().fields()) {

@@ -9,4 +9,8 @@ public final class RejectedRecordException extends DataException {
   public RejectedRecordException(String message) {
     super(message);
   }
+
+  public RejectedRecordException(String docId, String problem) {
+    super("document " + docId + ": " + problem);
+  }
 }

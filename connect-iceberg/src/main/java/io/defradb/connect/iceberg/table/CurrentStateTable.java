@@ -2,6 +2,7 @@ package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.iceberg.column.Columns;
 import io.defradb.connect.iceberg.column.RowMapping;
+import io.defradb.connect.iceberg.column.StoredEncodings;
 import io.defradb.connect.iceberg.event.Change;
 import java.io.IOException;
 import java.util.HashMap;
@@ -99,8 +100,14 @@ public final class CurrentStateTable {
   public void prepareFor(Change change) throws IOException {
     Schema document = schemaOf(change);
     if (document != null && !mappings.containsKey(document)) {
+      Commits table = loadOrCreate(document.fields());
+      table.retry(version -> evolve(version, document.fields()));
       RowMapping mapping =
-          loadOrCreate(document.fields()).retry(version -> evolve(version, document.fields()));
+          table.retry(
+              version -> {
+                StoredEncodings.update(version.table(), document);
+                return new RowMapping(document, version.table());
+              });
       if (mappings.size() == MAPPINGS_MAX) {
         mappings.clear();
       }
@@ -190,7 +197,7 @@ public final class CurrentStateTable {
         : null;
   }
 
-  private RowMapping evolve(TableVersion version, List<Field> fields) {
+  private TableVersion evolve(TableVersion version, List<Field> fields) {
     requireTopic(version, topic);
     if (options.isEvolved()) {
       Optional<String> miscased = Columns.findMiscased(version.table().schema(), fields);
@@ -204,7 +211,7 @@ public final class CurrentStateTable {
         throw version.unusable("needs the column " + own.name() + " of type " + own.type());
       }
     }
-    return new RowMapping(fields, version.table().schema());
+    return version;
   }
 
   private Commits loadOrCreate(List<Field> fields) {

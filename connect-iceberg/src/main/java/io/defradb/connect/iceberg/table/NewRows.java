@@ -62,9 +62,7 @@ final class NewRows {
     for (Change.Write change : changes) {
       Schema fields = Objects.requireNonNull(change.document()).schema();
       Record row =
-          mappings
-              .computeIfAbsent(fields, schema -> new RowMapping(schema.fields(), table.schema()))
-              .row(change);
+          mappings.computeIfAbsent(fields, schema -> new RowMapping(schema, table)).row(change);
       key.partition(internal.wrap(row));
       partitions.computeIfAbsent(key.copy(), partition -> new ArrayList<>()).add(row);
     }
