@@ -41,7 +41,9 @@ public final class TestFiles implements SupportsPrefixOperations {
 
   @Override
   public Iterable<FileInfo> listPrefix(String prefix) {
-    return in(Path.of(prefix)).stream().map(file -> new FileInfo(file.toString(), 0, 0)).toList();
+    return in(Path.of(prefix)).stream()
+        .map(file -> new FileInfo(file.toString(), file.toFile().length(), 0))
+        .toList();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.defradb.connect.iceberg.table;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -16,6 +17,8 @@ import org.apache.iceberg.RewriteManifests;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.io.OutputFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Completes erasures, after their rows have left the current data files. It removes the other
@@ -23,6 +26,12 @@ import org.apache.iceberg.io.OutputFile;
  * completion last, so the next writer repeats an interrupted purge.
  */
 final class HistoryPurge {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryPurge.class);
+  private static final int FILES_IN_MESSAGE_MAX = 10;
+
+  /** The table property with the number of erasures that the operator has completed. */
+  private static final String CONFIRMED = "defradb.purged";
+
   private HistoryPurge() {}
 
   static boolean isDue(TableVersion version) {
@@ -30,6 +39,12 @@ final class HistoryPurge {
   }
 
   static void run(Commits commits, OrphanRemoval orphans) throws IOException {
+    TableVersion latest = commits.latest();
+    long erased = latest.position().erasedCount();
+    if (Long.toString(erased).equals(latest.table().properties().get(CONFIRMED))) {
+      commits.update(position -> position.withPurged(erased));
+      return;
+    }
     TableVersion clean = commits.retry(HistoryPurge::dropDeletedEntries);
     long firstKept = clean.table().currentSnapshot().sequenceNumber();
     ExpireSnapshots expiry = commits.live().expireSnapshots().expireOlderThan(0);
@@ -39,8 +54,25 @@ final class HistoryPurge {
       }
     }
     expiry.commit();
-    orphans.run();
+    List<String> remaining = orphans.run().withErasedValues();
+    if (!remaining.isEmpty()) {
+      remaining.forEach(file -> LOG.error("The file {} may have erased values", file));
+      throw clean.unusable(
+          ("has %d unused files of other programs that may have erased values. The worker's log"
+                  + " lists all, beginning with %s. When no program is about to commit them, delete"
+                  + " them and restart the task. %s")
+              .formatted(
+                  remaining.size(),
+                  remaining.subList(0, Math.min(remaining.size(), FILES_IN_MESSAGE_MAX)),
+                  confirmation(clean)));
+    }
     commits.update(position -> position.withPurged(clean.position().erasedCount()));
+  }
+
+  private static String confirmation(TableVersion version) {
+    return ("If you have made sure by other means that no file has erased values, set the table"
+            + " property %s=%d, and restart the task")
+        .formatted(CONFIRMED, version.position().erasedCount());
   }
 
   /** Rewrites manifests with entries of removed files, which keep bounds and partition values. */

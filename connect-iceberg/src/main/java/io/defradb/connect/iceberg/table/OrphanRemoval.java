@@ -1,10 +1,9 @@
 package io.defradb.connect.iceberg.table;
 
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.iceberg.ContentFile;
@@ -41,24 +40,30 @@ final class OrphanRemoval {
     this.ownsFolder = ownsFolder;
   }
 
-  void run() throws IOException {
+  /** Deletes our unused files, and returns those of other programs. */
+  ForeignFiles run() throws IOException {
+    List<String> listed = list(commits.latest());
     TableVersion version = commits.latest();
-    Map<String, String> orphans = list(version);
-    orphans.keySet().removeAll(usedNames(commits.latest()));
-    orphans
-        .values()
-        .removeIf(location -> isMetadata(location) && !describes(version.table(), location));
-    if (orphans.isEmpty()) {
-      return;
+    Set<String> used = usedNames(version);
+    List<String> own = new ArrayList<>();
+    List<String> foreign = new ArrayList<>();
+    for (String location : listed) {
+      if (!used.contains(name(location))) {
+        (isOwn(version, location) ? own : foreign).add(location);
+      }
     }
-    commits.update(Position::inNextEpoch);
-    orphans.keySet().removeAll(usedNames(commits.latest()));
-    orphans.values().forEach(version.table().io()::deleteFile);
-    LOG.info("Deleted {} unused files of the table {}", orphans.size(), version.table().name());
+    if (!own.isEmpty()) {
+      commits.update(Position::inNextEpoch);
+      Set<String> usedNow = usedNames(commits.latest());
+      own.removeIf(location -> usedNow.contains(name(location)));
+      own.forEach(version.table().io()::deleteFile);
+      LOG.info("Deleted {} unused files of the table {}", own.size(), version.table().name());
+    }
+    return new ForeignFiles(version, used, foreign);
   }
 
-  /** Returns the locations of the files that may be deleted, by their unique names. */
-  private Map<String, String> list(TableVersion version) {
+  /** Returns the locations of the table's files, without empty files of other programs. */
+  private List<String> list(TableVersion version) {
     Table table = version.table();
     if (!(table.io() instanceof SupportsPrefixOperations storage)) {
       throw version.unusable("has a FileIO that cannot list files: set iceberg.catalog.io-impl");
@@ -68,21 +73,26 @@ final class OrphanRemoval {
         List.of(TableProperties.WRITE_DATA_LOCATION, TableProperties.WRITE_METADATA_LOCATION)) {
       folders.add(table.properties().getOrDefault(property, table.location()));
     }
-    boolean deletesMetadata =
-        PropertyUtil.propertyAsBoolean(
-            table.properties(), TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, false);
-    Map<String, String> files = new HashMap<>();
+    Set<String> locations = new HashSet<>();
     for (String folder : folders) {
       for (FileInfo file : storage.listPrefix(folder.endsWith("/") ? folder : folder + "/")) {
-        String location = file.location();
-        if (version.isOwnFile(name(location))
-            || (deletesMetadata && isMetadata(location))
-            || (ownsFolder && ICEBERG_FILE.matcher(location).find())) {
-          files.put(name(location), location);
+        if (file.size() > 0 || isOwn(version, file.location())) {
+          locations.add(file.location());
         }
       }
     }
-    return files;
+    return List.copyOf(locations);
+  }
+
+  private boolean isOwn(TableVersion version, String location) {
+    Table table = version.table();
+    if (isMetadata(location)) {
+      return PropertyUtil.propertyAsBoolean(
+              table.properties(), TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, false)
+          && describes(table, location);
+    }
+    return version.isOwnFile(name(location))
+        || (ownsFolder && ICEBERG_FILE.matcher(location).find());
   }
 
   private static Set<String> usedNames(TableVersion version) throws IOException {
@@ -128,7 +138,7 @@ final class OrphanRemoval {
     }
   }
 
-  private static String name(String location) {
+  static String name(String location) {
     return location.substring(location.lastIndexOf('/') + 1);
   }
 }
