@@ -14,6 +14,8 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.sink.SinkConnector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the change events of DefraDB collections to Iceberg tables with their current state. */
 public final class DefraIcebergSinkConnector extends SinkConnector {
@@ -23,6 +25,8 @@ public final class DefraIcebergSinkConnector extends SinkConnector {
   static final String VERSION =
       Objects.requireNonNullElse(
           DefraIcebergSinkConnector.class.getPackage().getImplementationVersion(), "unknown");
+
+  private static final Logger LOG = LoggerFactory.getLogger(DefraIcebergSinkConnector.class);
 
   private Map<String, String> settings = Map.of();
 
@@ -41,7 +45,7 @@ public final class DefraIcebergSinkConnector extends SinkConnector {
     List<ConfigValue> values = config().validate(proposed);
     if (values.stream().allMatch(value -> value.errorMessages().isEmpty())) {
       try {
-        var unused = new IcebergSettings(proposed);
+        new IcebergSettings(proposed).requireSupport();
       } catch (ConfigException e) {
         String message = String.valueOf(e.getMessage());
         // Connect shows only the errors of declared settings.
@@ -63,6 +67,12 @@ public final class DefraIcebergSinkConnector extends SinkConnector {
   @Override
   public void start(Map<String, String> started) {
     settings = new HashMap<>(started);
+    try {
+      new IcebergSettings(started).requireSupport();
+    } catch (ConfigException e) { // Connect does not validate an existing connector again.
+      LOG.warn(
+          "The connector {} has an unsupported setting. {}", started.get("name"), e.getMessage());
+    }
   }
 
   @Override

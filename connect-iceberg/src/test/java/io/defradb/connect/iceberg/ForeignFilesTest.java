@@ -50,6 +50,20 @@ class ForeignFilesTest extends LakeFixture {
   }
 
   @Test
+  void givenPartitions_whenAnUnusedManifestListHasTheirBounds_thenItIsNamed() {
+    lake.table().updateSpec().addField("name").commit();
+    topic.put("a", "secret", 2);
+    lake.write(topic);
+    lake.table().newFastAppend().commit();
+    String list = lake.table().currentSnapshot().manifestListLocation();
+    lake.table().newFastAppend().commit();
+    engine.expireWithoutDeleting();
+    topic.erase("a");
+
+    assertThatThrownBy(() -> lake.write(topic)).hasMessageContainingAll("has 1 unused", list);
+  }
+
+  @Test
   void givenAnOpenTransactionWithoutTheDocument_whenItIsErased_thenBothComplete() throws Exception {
     DataFile rows = engine.write(lake.rows(TestLake.USERS).subList(1, 2));
     DeleteFile deletes = engine.writeDelete(rows);

@@ -3,15 +3,22 @@ package io.defradb.connect.iceberg;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
+import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.GenericStatisticsFile;
+import org.apache.iceberg.ManifestContent;
+import org.apache.iceberg.ManifestFile;
+import org.apache.iceberg.ManifestFiles;
+import org.apache.iceberg.ManifestReader;
+import org.apache.iceberg.ReachableFileUtil;
 import org.apache.iceberg.RewriteFiles;
+import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.GenericFileWriterFactory;
 import org.apache.iceberg.data.Record;
@@ -70,11 +77,33 @@ final class OtherEngine {
     return file;
   }
 
-  /** Expires all earlier snapshots, and returns their files, which it leaves as PyIceberg does. */
-  Set<String> expireWithoutDeleting() {
-    Set<String> left = ConcurrentHashMap.newKeySet();
-    lake.table().expireSnapshots().expireOlderThan(Long.MAX_VALUE).deleteWith(left::add).commit();
-    return left;
+  /** Expires all earlier snapshots, and leaves their files as PyIceberg does. */
+  void expireWithoutDeleting() {
+    lake.table().expireSnapshots().expireOlderThan(Long.MAX_VALUE).deleteWith(file -> {}).commit();
+  }
+
+  /** Deletes every file that the table's metadata does not name, whatever its age. */
+  void removeOrphans() throws IOException {
+    Table table = lake.table();
+    Set<String> used = new HashSet<>(ReachableFileUtil.metadataFileLocations(table, false));
+    used.addAll(ReachableFileUtil.manifestListLocations(table));
+    used.addAll(ReachableFileUtil.statisticsFilesLocations(table));
+    for (Snapshot snapshot : table.snapshots()) {
+      for (ManifestFile manifest : snapshot.allManifests(table.io())) {
+        used.add(manifest.path());
+        try (ManifestReader<? extends ContentFile<?>> files =
+            manifest.content() == ManifestContent.DATA
+                ? ManifestFiles.read(manifest, table.io(), table.specs())
+                : ManifestFiles.readDeleteManifest(manifest, table.io(), table.specs())) {
+          files.forEach(file -> used.add(file.location()));
+        }
+      }
+    }
+    for (Path file : lake.files("")) {
+      if (!used.contains(file.toString())) {
+        Files.delete(file);
+      }
+    }
   }
 
   private GenericFileWriterFactory writers() {

@@ -33,6 +33,8 @@ class SettingsTest {
         "iceberg.table.lake.other.route-regex | .* | not in iceberg.tables",
         "iceberg.tables.upsert-mode-enabled | true | no such setting",
         "iceberg.tables.auto-create-props.format-version | 3 | only 2",
+        "iceberg.tables.auto-create-props.gc.enabled | false | no erasure",
+        "iceberg.catalog.uri | http://127.0.0.1/api/2.1/unity-catalog/iceberg-rest | position deletes",
         "iceberg.catalog.uri | http://lake:secret@127.0.0.1:8181 | iceberg.catalog.credential",
         "iceberg.catalog.type | hadoop | rest, jdbc",
         "iceberg.catalog.type | jdbc | a JDBC catalog needs it",
@@ -60,6 +62,15 @@ class SettingsTest {
     assertThat(parsed.tableOf("shop.User")).hasToString("crm.customers");
     assertThat(parsed.tableOf("my-shop.Order")).hasToString("raw.my_shop_Order");
     assertThatThrownBy(() -> parsed.tableOf("shop.Item")).hasMessageContaining("shop.Item");
+  }
+
+  @Test
+  void givenPlaceholdersInLowerCase_whenATopicIsMapped_thenOnlyTheyLoseTheirCapitals() {
+    Map<String, String> settings = new HashMap<>(VALID);
+    settings.put("iceberg.tables", "Lake.${topic_lower}.${collection_lower}");
+
+    assertThat(new IcebergSettings(settings).tableOf("Shop.LineItem"))
+        .hasToString("Lake.shop_lineitem.lineitem");
   }
 
   @Test

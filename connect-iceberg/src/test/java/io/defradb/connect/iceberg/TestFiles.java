@@ -18,6 +18,8 @@ public final class TestFiles implements SupportsPrefixOperations {
   /** Runs before a file is created or deleted. */
   static volatile Consumer<String> beforeChange = location -> {};
 
+  static volatile boolean rejectsListing;
+
   @Override
   public InputFile newInputFile(String location) {
     return org.apache.iceberg.Files.localInput(location);
@@ -41,6 +43,9 @@ public final class TestFiles implements SupportsPrefixOperations {
 
   @Override
   public Iterable<FileInfo> listPrefix(String prefix) {
+    if (rejectsListing) {
+      throw new IllegalStateException("405 Method Not Allowed");
+    }
     return in(Path.of(prefix)).stream()
         .map(file -> new FileInfo(file.toString(), file.toFile().length(), 0))
         .toList();

@@ -67,6 +67,11 @@ final class TestLake implements AutoCloseable {
     return catalog.loadTable(USERS);
   }
 
+  /** Leaves the position only in snapshots, as the releases do. */
+  void removePositionCopy() {
+    table().updateProperties().remove("defradb.last-snapshot").commit();
+  }
+
   List<Record> rows(TableIdentifier name) throws IOException {
     try (CloseableIterable<Record> rows = IcebergGenerics.read(catalog.loadTable(name)).build()) {
       return StreamSupport.stream(rows.spliterator(), false)
@@ -125,6 +130,7 @@ final class TestLake implements AutoCloseable {
   @Override
   public void close() {
     TestFiles.beforeChange = location -> {};
+    TestFiles.rejectsListing = false;
     LossyDriver.losesResponse = () -> false;
     tasks.forEach(task -> task.task.stop());
     connection.close();

@@ -205,6 +205,7 @@ class UpsertTest extends LakeFixture {
     assertThatThrownBy(() -> lake.write(new TestTopic("other.User", 1)))
         .hasMessageContaining("has the topic shop.User");
     compactAndExpireAsAnotherProgram();
+    lake.removePositionCopy();
     deleteEarlierMetadata();
     assertThatThrownBy(() -> lake.write(topic)).hasMessageContaining("none says how far");
   }
@@ -214,6 +215,7 @@ class UpsertTest extends LakeFixture {
       throws Exception {
     topic.put("a", "Ann", 1);
     lake.write(topic);
+    lake.removePositionCopy();
     compactAndExpireAsAnotherProgram();
 
     assertThat(lake.start().open(topic, 1).committed().values()).containsExactly(1L);

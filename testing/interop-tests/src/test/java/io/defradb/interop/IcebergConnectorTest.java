@@ -55,8 +55,8 @@ class IcebergConnectorTest {
   private static final Path HOME =
       Path.of(System.getProperty("defradb.home", "../..")).toAbsolutePath().normalize();
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final TableIdentifier CUSTOMERS = TableIdentifier.of("lake", "Customer");
-  private static final TableIdentifier TYPES = TableIdentifier.of("lake", "Typed");
+  private static final TableIdentifier CUSTOMERS = TableIdentifier.of("lake", "customer");
+  private static final TableIdentifier TYPES = TableIdentifier.of("lake", "typed");
   private static final TableIdentifier IN_REST = TableIdentifier.of("lake", "customers");
   private static final String TYPED_EVENT =
       """
@@ -160,6 +160,8 @@ class IcebergConnectorTest {
                 assertThat(tables.get(i).currentSnapshot()).isNotNull();
                 assertThat(tables.get(i).currentSnapshot().summary().get("defradb.position"))
                     .contains("\"purged\":1");
+                assertThat(tables.get(i).properties().get("defradb.last-snapshot"))
+                    .contains(Long.toString(tables.get(i).currentSnapshot().snapshotId()));
                 assertRows("Java", IcebergReaders.byJava(tables.get(i)), documents);
               }
               assertRows("Java", IcebergReaders.byJava(tables.get(2)), List.of(TYPED_ROW));
@@ -378,7 +380,7 @@ class IcebergConnectorTest {
     settings.put("iceberg.catalog.uri", "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/lake");
     settings.put("iceberg.catalog.jdbc.user", "postgres");
     settings.put("iceberg.catalog.jdbc.password", "unchecked");
-    settings.put("iceberg.table.lake.Customer.partition-by", "state, month(seen)");
+    settings.put("iceberg.table.lake.customer.partition-by", "state, month(seen)");
     settings.put("iceberg.control.commit.interval-ms", "0");
     settings.put("consumer.override.session.timeout.ms", "6000");
     settings.put("consumer.override.heartbeat.interval.ms", "500");

@@ -49,7 +49,8 @@ public final class IcebergConfigDef {
         null,
         Importance.HIGH,
         "Tables as `namespace.table`. `${collection}` is the part of the topic after its last dot, and `${topic}`"
-            + " the topic with `_` for `.` and `-`. A topic gets the first table whose"
+            + " the topic with `_` for `.` and `-`. `${collection_lower}` and `${topic_lower}`"
+            + " are in lower case, which Trino needs. A topic gets the first table whose"
             + " `iceberg.table.TABLE.route-regex` matches it or is not set.");
     define(
         AUTO_CREATE,

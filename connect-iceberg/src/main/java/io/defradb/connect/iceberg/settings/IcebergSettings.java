@@ -7,6 +7,7 @@ import io.defradb.connect.iceberg.table.TableOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -24,6 +25,8 @@ public final class IcebergSettings {
   private static final String CATALOG_PREFIX = IcebergConfigDef.CATALOG + ".";
   private static final String PROPERTIES_PREFIX = "iceberg.tables.auto-create-props.";
   private static final Pattern PASSWORD = Pattern.compile("(?i)password=|//[^/]*:[^/]*@");
+  private static final Pattern DATABRICKS =
+      Pattern.compile("/unity-catalog/iceberg-rest|databricks\\.(com|net)(:\\d+)?/api/");
   private static final Pattern TABLE_SETTING =
       Pattern.compile("iceberg\\.table\\.(.+)\\.(route-regex|partition-by)");
 
@@ -47,7 +50,7 @@ public final class IcebergSettings {
     if (tables().isEmpty() || !tables().stream().allMatch(IcebergSettings::isTableName)) {
       throw invalid(
           IcebergConfigDef.TABLES,
-          "each table needs the form namespace.table, and only ${collection} and ${topic} are replaced");
+          "each table needs the form namespace.table, and only ${collection}, ${topic}, ${collection_lower} and ${topic_lower} are replaced");
     }
     if (PASSWORD.matcher(config.getString(IcebergConfigDef.CATALOG_URI)).find()) {
       throw invalid(
@@ -84,6 +87,23 @@ public final class IcebergSettings {
       routes.put(setting.group(1), parse(name, Pattern::compile));
     } else {
       throw invalid(name, "the table is not in " + IcebergConfigDef.TABLES);
+    }
+  }
+
+  /**
+   * Rejects the settings that a release has accepted, but under which a table cannot stay right.
+   *
+   * @throws ConfigException with the reason
+   */
+  public void requireSupport() {
+    if (DATABRICKS.matcher(config.getString(IcebergConfigDef.CATALOG_URI)).find()) {
+      throw invalid(
+          IcebergConfigDef.CATALOG_URI,
+          "Databricks does not support the position deletes by which this connector replaces rows: use another catalog");
+    }
+    String gc = PROPERTIES_PREFIX + TableProperties.GC_ENABLED;
+    if (!Boolean.parseBoolean(originals.getOrDefault(gc, "true"))) {
+      throw invalid(gc, "snapshots would never expire, and no erasure could be completed");
     }
   }
 
@@ -177,9 +197,13 @@ public final class IcebergSettings {
   }
 
   private static String expand(String table, String topic) {
+    String collection = topic.substring(topic.lastIndexOf('.') + 1);
+    String whole = topic.replaceAll("[.-]", "_");
     return table
-        .replace("${collection}", topic.substring(topic.lastIndexOf('.') + 1))
-        .replace("${topic}", topic.replaceAll("[.-]", "_"));
+        .replace("${collection}", collection)
+        .replace("${collection_lower}", collection.toLowerCase(Locale.ROOT))
+        .replace("${topic}", whole)
+        .replace("${topic_lower}", whole.toLowerCase(Locale.ROOT));
   }
 
   private Map<String, String> withPrefix(String prefix) {

@@ -118,7 +118,7 @@ final class ForeignFiles {
 
   private boolean hasErased(Set<String> docIds) throws IOException {
     Position.Erased list = Objects.requireNonNull(version.position().erased());
-    try (CloseableIterable<String> erased = new ParquetFiles(version).docIds(list)) {
+    try (CloseableIterable<String> erased = new ParquetFiles(version).docIds(list.location())) {
       for (String docId : erased) {
         if (docIds.contains(docId)) {
           return true;

@@ -3,6 +3,7 @@ package io.defradb.connect.iceberg.table;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.iceberg.ContentFile;
@@ -46,6 +47,11 @@ final class HistoryPurge {
       return;
     }
     TableVersion clean = commits.retry(HistoryPurge::dropDeletedEntries);
+    Optional<String> reason = CatalogLimits.findReasonToKeepFiles(clean.table());
+    if (reason.isPresent()) {
+      throw clean.unusable(
+          reason.get() + ". Its earlier files still have erased values. " + confirmation(clean));
+    }
     long firstKept = clean.table().currentSnapshot().sequenceNumber();
     ExpireSnapshots expiry = commits.live().expireSnapshots().expireOlderThan(0);
     for (Snapshot snapshot : clean.table().snapshots()) {
@@ -54,7 +60,15 @@ final class HistoryPurge {
       }
     }
     expiry.commit();
-    List<String> remaining = orphans.run().withErasedValues();
+    List<String> remaining;
+    try {
+      remaining = orphans.run().withErasedValues();
+    } catch (ListingException e) {
+      throw new IOException(
+          "unused files may have erased values, and %s. %s"
+              .formatted(e.getMessage(), confirmation(clean)),
+          e);
+    }
     if (!remaining.isEmpty()) {
       remaining.forEach(file -> LOG.error("The file {} may have erased values", file));
       throw clean.unusable(

@@ -3,13 +3,16 @@ package io.defradb.connect.iceberg.table;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.TableProperties;
-import org.apache.iceberg.util.PropertyUtil;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Does the upkeep of a table in steps: erasures first, then compaction, expiry and orphans. */
 final class Maintenance {
+  private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
   private static final Duration ORPHANS_INTERVAL = Duration.ofHours(1);
 
   /** Each collision leaves manifests and a copy of the metadata. */
@@ -19,6 +22,9 @@ final class Maintenance {
   private final TableCounters counters;
   private final DocumentLists lists = new DocumentLists();
   private long orphansDueNanos = System.nanoTime();
+
+  /** Prevents endless commits to a catalog that discards the property with the copy. */
+  private boolean wasPositionCopied;
 
   Maintenance(TableOptions options, TableCounters counters) {
     this.options = options;
@@ -31,37 +37,53 @@ final class Maintenance {
     if (version.table().currentSnapshot() == null) {
       return false;
     }
-    if (version.isPositionExpired()) { // Later commits delete the metadata file that has it.
+    if (version.isPositionExpired() || (version.lacksPositionCopy() && !wasPositionCopied)) {
       commits.update(position -> position);
+      wasPositionCopied = true;
       return true;
     }
     lists.register(version);
-    boolean mayDelete =
-        PropertyUtil.propertyAsBoolean(
-            version.table().properties(), TableProperties.GC_ENABLED, true);
     var orphans = new OrphanRemoval(commits, options.ownsFolder());
     if (HistoryPurge.isDue(version)) {
-      if (!mayDelete) {
-        throw version.unusable("keeps the files of erased documents, because gc.enabled is false");
-      }
       HistoryPurge.run(commits, orphans);
       counters.purges().incrementAndGet();
       return true;
     }
-    if (mayDelete) {
+    Optional<String> reasonToKeep = CatalogLimits.findReasonToKeepFiles(version.table());
+    if (reasonToKeep.isEmpty()) {
       limitMetadataFiles(commits, version);
       SnapshotExpiry.run(commits.live(), version, options.snapshotsMax());
     }
     if (compact(commits, version)) {
       return true;
     }
-    if (mayDelete
-        && (System.nanoTime() - orphansDueNanos >= 0 || commits.abandoned() >= ABANDONED_MAX)) {
-      orphans.run();
+    if (System.nanoTime() - orphansDueNanos >= 0 || commits.abandoned() >= ABANDONED_MAX) {
+      if (reasonToKeep.isEmpty()) {
+        removeOrphans(orphans, version);
+      } else {
+        LOG.warn(
+            "The table {} {}. No snapshot expires, no file is deleted, and an erasure fails the task",
+            version.table().name(),
+            reasonToKeep.get());
+      }
       commits.resetAbandoned();
       orphansDueNanos = System.nanoTime() + ORPHANS_INTERVAL.toNanos();
     }
     return false;
+  }
+
+  /** Removes orphans if the files can be listed. Orphans cost only space until an erasure. */
+  private static void removeOrphans(OrphanRemoval orphans, TableVersion version)
+      throws IOException {
+    try {
+      orphans.run();
+    } catch (ListingException e) {
+      LOG.warn(
+          "Deleting the unused files of the table {} failed, and is repeated in an hour. An erasure"
+              + " fails the task if the files cannot be listed",
+          version.table().name(),
+          e);
+    }
   }
 
   /** Makes commits delete old metadata files, unless the table's owner has decided on that. */

@@ -63,10 +63,10 @@ final class OrphanRemoval {
   }
 
   /** Returns the locations of the table's files, without empty files of other programs. */
-  private List<String> list(TableVersion version) {
+  private List<String> list(TableVersion version) throws ListingException {
     Table table = version.table();
     if (!(table.io() instanceof SupportsPrefixOperations storage)) {
-      throw version.unusable("has a FileIO that cannot list files: set iceberg.catalog.io-impl");
+      throw new ListingException("set iceberg.catalog.io-impl to a FileIO that can", null);
     }
     Set<String> folders = new HashSet<>(Set.of(table.location()));
     for (String property :
@@ -74,12 +74,16 @@ final class OrphanRemoval {
       folders.add(table.properties().getOrDefault(property, table.location()));
     }
     Set<String> locations = new HashSet<>();
-    for (String folder : folders) {
-      for (FileInfo file : storage.listPrefix(folder.endsWith("/") ? folder : folder + "/")) {
-        if (file.size() > 0 || isOwn(version, file.location())) {
-          locations.add(file.location());
+    try {
+      for (String folder : folders) {
+        for (FileInfo file : storage.listPrefix(folder.endsWith("/") ? folder : folder + "/")) {
+          if (file.size() > 0 || isOwn(version, file.location())) {
+            locations.add(file.location());
+          }
         }
       }
+    } catch (RuntimeException e) {
+      throw new ListingException(String.valueOf(e.getMessage()), e);
     }
     return List.copyOf(locations);
   }

@@ -55,12 +55,13 @@ final class PinnedOperations implements TableOperations {
 
   @Override
   public void commit(TableMetadata base, TableMetadata updated) {
+    TableMetadata complete = PositionCopy.addTo(updated, base);
     try {
-      catalog.commit(base, updated);
+      catalog.commit(base, complete);
     } catch (CommitFailedException e) {
       throw new ConflictException(name, e);
     }
-    metadata = updated;
+    metadata = complete;
   }
 
   @Override

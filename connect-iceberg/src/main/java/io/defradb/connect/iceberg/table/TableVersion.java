@@ -2,13 +2,12 @@ package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.iceberg.column.Columns;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.iceberg.BaseTable;
@@ -23,12 +22,8 @@ import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
-import org.apache.iceberg.TableMetadata.MetadataLogEntry;
-import org.apache.iceberg.TableMetadataParser;
 import org.apache.iceberg.TableScan;
 import org.apache.iceberg.io.CloseableIterable;
-import org.apache.iceberg.io.InputFile;
-import org.apache.iceberg.util.SnapshotUtil;
 import org.jspecify.annotations.Nullable;
 
 /** One version of a table, on which one commit is planned. Not thread-safe. */
@@ -36,7 +31,7 @@ final class TableVersion {
   private final PinnedOperations operations;
   private final Table table;
   private final Position position;
-  private boolean isPositionExpired;
+  private final @Nullable Snapshot positioned;
   private @Nullable Map<String, FileScanTask> files;
 
   /** Reads the latest version of a table from its catalog. */
@@ -46,47 +41,23 @@ final class TableVersion {
     if (metadata().formatVersion() != 2) {
       throw unusable("has the format version " + metadata().formatVersion() + ", but needs 2");
     }
-    position = findPosition();
+    CatalogLimits.requireSupport(table);
+    positioned = PositionSearch.run(table, metadata());
+    position =
+        positioned == null
+            ? Position.START
+            : Objects.requireNonNull(Position.of(table, positioned));
   }
 
-  /** Returns the newest position. Snapshots of other programs, such as compactions, have none. */
-  private Position findPosition() {
-    if (table.currentSnapshot() == null) {
-      return Position.START;
-    }
-    long oldest = table.currentSnapshot().snapshotId();
-    Deque<MetadataLogEntry> earlier = new ArrayDeque<>(metadata().previousFiles());
-    for (TableMetadata known = metadata(); known != null; known = readLast(earlier)) {
-      if (known.snapshot(oldest) != null) {
-        for (Snapshot snapshot : SnapshotUtil.ancestorsOf(oldest, known::snapshot)) {
-          Position found = Position.of(table, snapshot);
-          if (found != null) {
-            return found;
-          }
-          oldest = snapshot.snapshotId();
-        }
-      }
-      isPositionExpired = true;
-    }
-    throw unusable(
-        "has snapshots, but none says how far its topic was read: another program has"
-            + " filled the table or expired that snapshot");
-  }
-
-  /** Removes and reads the last of some metadata files that still exists; null if none does. */
-  private @Nullable TableMetadata readLast(Deque<MetadataLogEntry> files) {
-    while (!files.isEmpty()) {
-      InputFile file = table.io().newInputFile(files.removeLast().file());
-      if (file.exists()) {
-        return TableMetadataParser.read(file);
-      }
-    }
-    return null;
-  }
-
-  /** Returns whether another program has expired the position, so only earlier metadata has it. */
+  /** Returns whether another program has expired the snapshot with the position. */
   boolean isPositionExpired() {
-    return isPositionExpired;
+    return positioned != null && table.snapshot(positioned.snapshotId()) == null;
+  }
+
+  /** Returns whether the position lacks its copy, after a rollback or a commit of a release. */
+  boolean lacksPositionCopy() {
+    Snapshot copy = PositionCopy.in(metadata());
+    return positioned != null && (copy == null || copy.snapshotId() != positioned.snapshotId());
   }
 
   /** Returns the table, whose updates commit only on this version. */
