@@ -172,14 +172,19 @@ services:
       kafka:
         condition: service_healthy
 
-  # S3 without keys, for engines that want the lake there. The writer itself needs a file system: it renames a file when it is whole.
+  # S3 for the Iceberg connector, and for engines that want the lake there. Its version is the one in .ci/install, which the tests use.
+  # The lake's writer needs a file system: it renames a file when it is whole.
   # Whole files never change, so any mirror will do, such as:
   #   docker compose cp lake:/lake .
-  #   aws s3 mb --no-sign-request --endpoint-url http://127.0.0.1:8333 s3://lake
-  #   aws s3 sync --no-sign-request --endpoint-url http://127.0.0.1:8333 --exclude '*' --include '*.parquet' lake s3://lake
+  #   export AWS_ACCESS_KEY_ID=lake AWS_SECRET_ACCESS_KEY=${LAKE_S3_SECRET:-lake-secret}
+  #   aws s3 mb --endpoint-url http://127.0.0.1:8333 s3://lake
+  #   aws s3 sync --endpoint-url http://127.0.0.1:8333 --exclude '*' --include '*.parquet' lake s3://lake
   objects:
-    image: chrislusf/seaweedfs:3.97
-    command: ["server", "-s3", "-dir=/data", "-ip.bind=0.0.0.0"]
+    image: chrislusf/seaweedfs:4.18
+    command: ["server", "-s3", "-dir=/data", "-ip.bind=0.0.0.0", "-master.volumePreallocate=false"]
+    environment:
+      AWS_ACCESS_KEY_ID: lake
+      AWS_SECRET_ACCESS_KEY: ${LAKE_S3_SECRET:-lake-secret}
     ports:
       - "127.0.0.1:8333:8333"
     volumes:

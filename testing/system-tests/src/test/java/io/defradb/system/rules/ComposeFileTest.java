@@ -153,6 +153,23 @@ class ComposeFileTest {
   }
 
   @Test
+  void givenTheObjectStore_thenItHasTheVersionOfTheTestsAndKeysAndPreallocatesNothing()
+      throws IOException {
+    JsonNode objects = JSON.valueToTree(map(compose().get("services")).get("objects"));
+    String version = objects.get("image").asText().replace("chrislusf/seaweedfs:", "");
+
+    assertThat(Files.readAllLines(HOME.resolve(".ci/install")))
+        .contains("from_conda seaweedfs weed ==" + version);
+    assertThat(objects.get("command"))
+        .map(JsonNode::asText)
+        .contains("-master.volumePreallocate=false");
+    assertThat(objects.at("/environment/AWS_SECRET_ACCESS_KEY").asText()).isNotEmpty();
+    assertThat(HOME.resolve("config/connect/iceberg-sink.json"))
+        .content()
+        .contains("s3.access-key-id\": " + objects.at("/environment/AWS_ACCESS_KEY_ID"));
+  }
+
+  @Test
   void everyVolumeIsDeclaredAndUsedAndEveryFileMountedIsThere() throws IOException {
     Map<String, Object> compose = compose();
     List<String> used = new ArrayList<>();
