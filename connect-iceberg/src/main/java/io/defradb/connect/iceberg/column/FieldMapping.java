@@ -57,8 +57,9 @@ sealed interface FieldMapping {
   private static String replacement(NestedField column) {
     return ("If the source keeps sending this form, rename or drop the column %s, and restart the"
             + " task. The new column is null in all rows until the source sends a new snapshot, so"
-            + " then send it the signal execute-snapshot. Rename the column if the node has evicted"
-            + " documents, because no snapshot has their values")
+            + " then send it the signal execute-snapshot, or start it once with snapshot.mode=always."
+            + " Rename the column if the node has evicted documents, because no snapshot has"
+            + " their values")
         .formatted(column.name());
   }
 
