@@ -43,6 +43,7 @@ public record EventSchemas(
       String topic, EventFormat eventFormat, CollectionDescription collection) {
     String name = eventFormat.schemaName(topic);
     SchemaBuilder row = versioned(name + ".Value", collection).optional();
+    row.parameter(StringEncodings.PARAMETER, StringEncodings.of(collection, eventFormat));
     FieldMasks masks = eventFormat.masks();
     collection
         .fields()
