@@ -24,7 +24,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +37,7 @@ final class OperationApplier {
   private final DocumentWriter writer;
   private final SourceTables tables;
   private final KeyChanges keyChanges;
+  private final OmittedValues omitted;
   private final TruncateOrder order;
   private final DuplicateRowCheck duplicates;
   private final DocumentReader documents;
@@ -56,6 +56,7 @@ final class OperationApplier {
     this.writer = transaction.writer(principal);
     this.tables = new SourceTables(entries, documents, partition);
     this.keyChanges = new KeyChanges(entries);
+    this.omitted = new OmittedValues(documents, finder, keyChanges);
     this.order = new TruncateOrder(entries, transaction.local(), partition);
     this.duplicates = new DuplicateRowCheck(finder, snapshot.documents(principal));
   }
@@ -137,12 +138,13 @@ final class OperationApplier {
     Optional<StoredDocument> former =
         formerKey == null || row.keyChange().isDeletingFormer()
             ? replaced
-            : deletedDocument(collection, formerKey, key, row.keyChange().position(), found);
+            : omitted.deletedDocument(
+                collection, formerKey, key, row.keyChange().position(), found);
     if (found.live() == null) {
       if (operation.kind() == Kind.UPDATE) {
         throw notFound(found.docId());
       }
-      document.putAll(unchangedValues(collection, row, former));
+      document.putAll(OmittedValues.of(collection, row, former));
       if (!hasSharedIncrements(operation, collection)) {
         return create(operation, collection, key, found, document);
       }
@@ -163,7 +165,7 @@ final class OperationApplier {
           found.docId());
     }
     if (formerKey != null && !formerKey.equals(key)) {
-      requireUnchangedValues(collection, row, former, found.live());
+      OmittedValues.requireEqual(collection, row, former, found.live());
     }
     dropped.forEach(name -> document.putIfAbsent(name, Value.NULL));
     if (row.limits().isOutdated(collection, found.live(), document)) {
@@ -232,25 +234,6 @@ final class OperationApplier {
     return found;
   }
 
-  /** Returns the row's document that an earlier operation has deleted. */
-  private Optional<StoredDocument> deletedDocument(
-      IngestCollection collection,
-      Map<String, Value> formerKey,
-      Map<String, Value> key,
-      long position,
-      Found found) {
-    if (formerKey.equals(key)) {
-      return found.live() == null
-          ? finder
-              .predecessor(collection, key, found)
-              .filter(deleted -> !keyChanges.isDeletedBefore(collection, deleted.docId(), position))
-          : Optional.empty();
-    }
-    return keyChanges
-        .claim(collection, formerKey, key, position, found.docId())
-        .flatMap(docId -> documents.get(collection.version(), docId, true));
-  }
-
   /** Deletes and returns the document of the row's former key, if the operation says so. */
   private Optional<StoredDocument> deleteFormer(
       IngestCollection collection, SourceRow.KeyChange change, boolean isByIndex) {
@@ -265,54 +248,6 @@ final class OperationApplier {
     }
     writer.delete(collection.version(), found.docId());
     return Optional.of(found.live());
-  }
-
-  /** Returns the values that a record omits and a new document needs. */
-  private static Map<String, Value> unchangedValues(
-      IngestCollection collection, SourceRow row, Optional<StoredDocument> former) {
-    Map<String, Value> values = new HashMap<>();
-    for (String name : row.unchanged()) {
-      StoredDocument source = former.orElseThrow(() -> valuesUnknown(row));
-      if (collection.kinds().kindOf(name) != null && !collection.field(name).crdt().isCounter()) {
-        if (source.isHidden(collection.position(name))) {
-          throw new DefraException(
-              ErrorCode.FORBIDDEN,
-              "not authorized to read a field that the record omits",
-              "Field",
-              name);
-        }
-        values.put(name, source.value(collection.position(name)));
-      }
-    }
-    return values;
-  }
-
-  /**
-   * Rejects a key change onto an existing document with other omitted values. That document may be
-   * left from a truncated table, or the record may be repeated, so neither value is certain.
-   */
-  private static void requireUnchangedValues(
-      IngestCollection collection,
-      SourceRow row,
-      Optional<StoredDocument> former,
-      StoredDocument existing) {
-    unchangedValues(collection, row, former)
-        .forEach(
-            (name, value) -> {
-              if (!value.equals(existing.value(collection.position(name)))) {
-                throw valuesUnknown(row);
-              }
-            });
-  }
-
-  private static DefraException valuesUnknown(SourceRow row) {
-    return new DefraException(
-        ErrorCode.DOCUMENT_NOT_FOUND,
-        "the record omits unchanged values, and no earlier document of its row provides them: send"
-            + " the row again by a snapshot, and give its table REPLICA IDENTITY FULL; a changed"
-            + " key needs the sink's delete.enabled=true",
-        "Fields",
-        new TreeSet<>(row.unchanged()));
   }
 
   private Outcome delete(IngestOperation operation, IngestCollection collection, Found found) {
