@@ -1,51 +1,47 @@
 package io.defradb.connect.sink;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializerProvider;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.DefraClient;
 import io.defradb.client.NodeRefusal;
-import io.defradb.connect.sink.mapping.Operation;
-import io.defradb.connect.sink.mapping.Row;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.write.Batch;
 import io.defradb.connect.sink.write.BatchRejectedException;
 import io.defradb.connect.sink.write.IngestClient;
 import io.defradb.connect.sink.write.NodeChangedException;
-import io.defradb.connect.sink.write.PendingRecord;
 import io.defradb.error.ErrorCode;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.StreamSupport;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The Kafka sink's HTTP client for a DefraDB node: writes batches of document operations, and reads
  * stored Kafka offsets and collection schemas.
  */
 final class HttpIngestClient implements IngestClient {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpIngestClient.class);
   private static final int CHANGES = 10_000;
   private static final int CHANGE_PAGES_MAX = 100;
 
-  private final ObjectMapper json = new ObjectMapper();
   private final DefraClient client;
-  private final SinkSettings settings;
+  private final BatchJson complete;
+  private final BatchJson basic;
+  private final AtomicBoolean isOlderNodeLogged = new AtomicBoolean();
 
   HttpIngestClient(SinkSettings settings, DefraClient client) {
     this.client = client;
-    this.settings = settings;
+    this.complete = new BatchJson(settings, true);
+    this.basic = new BatchJson(settings, false);
   }
 
   static HttpIngestClient open(SinkSettings settings) {
@@ -62,7 +58,7 @@ final class HttpIngestClient implements IngestClient {
    */
   Answer send(Batch batch, @Nullable JsonNode feed) throws InterruptedException {
     try {
-      JsonNode answer = client.ingest(write(batch, feed));
+      JsonNode answer = ingest(batch, feed);
       List<OperationResult> results = new ArrayList<>();
       for (JsonNode result : answer.path("results")) {
         results.add(
@@ -80,7 +76,7 @@ final class HttpIngestClient implements IngestClient {
         throw new NodeChangedException(refusal.getMessage());
       }
       int operation = refusal.answer().path("operation").asInt(BatchRejectedException.UNNAMED);
-      if (refusal.text().startsWith("unknown member")) { // no record is at fault
+      if (isUnknownField(refusal)) { // no record is at fault
         throw new BatchRejectedException(
             ErrorCode.PROTOCOL_NOT_SPOKEN,
             "the node is older than this sink, so upgrade it first: " + refusal.getMessage(),
@@ -89,6 +85,32 @@ final class HttpIngestClient implements IngestClient {
       ErrorCode code = code(refusal);
       throw new BatchRejectedException(code, refusal.getMessage() + " (" + code + ")", operation);
     }
+  }
+
+  /**
+   * Sends a batch, and sends it again without the newest fields if the node does not know them.
+   * Each batch tries them first, so they take effect as soon as the node is upgraded.
+   */
+  private JsonNode ingest(Batch batch, @Nullable JsonNode feed) throws InterruptedException {
+    byte[] body = complete.write(batch, feed);
+    try {
+      return client.ingest(body);
+    } catch (NodeRefusal refusal) {
+      byte[] basicBody = isUnknownField(refusal) ? basic.write(batch, feed) : body;
+      if (Arrays.equals(basicBody, body)) {
+        throw refusal;
+      }
+      if (!isOlderNodeLogged.getAndSet(true)) {
+        LOG.warn(
+            "The node is older than this sink. Until it is upgraded, it matches decimal keys by"
+                + " their spelling, and version.field does not guard deletes and partial updates");
+      }
+      return client.ingest(basicBody);
+    }
+  }
+
+  private static boolean isUnknownField(NodeRefusal refusal) {
+    return refusal.text().startsWith("unknown member");
   }
 
   /**
@@ -103,158 +125,6 @@ final class HttpIngestClient implements IngestClient {
   /** Returns whether a retry may succeed, as when the node is busy, full or failing. */
   private static boolean isPassing(NodeRefusal refusal) {
     return refusal.code().category().isRetryable() || refusal.status() >= 500;
-  }
-
-  private byte[] write(Batch batch, @Nullable JsonNode feed) {
-    var bytes = new ByteArrayOutputStream(256 * (1 + batch.records().size()));
-    SerializerProvider nodes = json.getSerializerProviderInstance(); // shared, without flushes
-    try (JsonGenerator out = json.createGenerator(bytes)) {
-      out.writeStartObject();
-      out.writeObjectFieldStart("position");
-      out.writeStringField("sink", batch.sink());
-      out.writeStringField("clusterId", batch.identity().clusterId());
-      out.writeStringField("topic", batch.partition().topic());
-      out.writeStringField("topicId", batch.identity().topicId());
-      out.writeNumberField("partition", batch.partition().partition());
-      out.writeEndObject();
-      out.writeBooleanField("adopt", batch.isAdopted());
-      out.writeArrayFieldStart("operations");
-      boolean isIdempotent =
-          feed != null || settings.forTopic(batch.partition().topic()).areIncrementsIdempotent();
-      for (PendingRecord pendingRecord : batch.records()) {
-        Operation operation = pendingRecord.operation();
-        if (operation != null) {
-          boolean isShared = isIdempotent && !operation.increments().isEmpty();
-          write(
-              out,
-              nodes,
-              operation,
-              pendingRecord,
-              batch,
-              isShared ? recordId(batch, pendingRecord) : "");
-        }
-      }
-      out.writeEndArray();
-      out.writeNumberField("upTo", batch.upTo());
-      out.writeStringField("digest", batch.digest());
-      out.writeStringField("feedId", batch.feedId());
-      out.writeNumberField("after", batch.after());
-      if (feed != null) {
-        out.writeObjectFieldStart("fence");
-        out.writeNumberField("seq", feed.path("newestSeq").asLong());
-        out.writeStringField("time", feed.path("time").asText());
-        out.writeEndObject();
-      }
-      out.writeEndObject();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteArray();
-  }
-
-  /**
-   * Identifies a record. Its timestamp distinguishes it from one of a former topic of that name.
-   */
-  private static String recordId(Batch batch, PendingRecord record) {
-    return batch.sink()
-        + "/"
-        + batch.partition()
-        + "/"
-        + record.offset()
-        + "/"
-        + record.record().timestamp();
-  }
-
-  private void write(
-      JsonGenerator out,
-      SerializerProvider nodes,
-      Operation operation,
-      PendingRecord pendingRecord,
-      Batch batch,
-      String recordId)
-      throws IOException {
-    out.writeStartObject();
-    out.writeStringField("op", operation.op());
-    out.writeStringField("collection", operation.collection());
-    out.writeNumberField("offset", pendingRecord.offset());
-    writeIfAny(out, "recordId", recordId);
-    ObjectNode key = operation.key();
-    if (key == null) {
-      writeIfAny(out, "docID", Objects.requireNonNullElse(operation.docId(), ""));
-    } else {
-      out.writeStringField("match", batch.match());
-      out.writeFieldName("key");
-      key.serialize(out, nodes);
-    }
-    if (!operation.document().isEmpty()) {
-      out.writeFieldName("document");
-      operation.document().serialize(out, nodes);
-    }
-    if (!operation.increments().isEmpty()) {
-      out.writeFieldName("increments");
-      operation.increments().serialize(out, nodes);
-    }
-    if (!operation.relations().isEmpty()) {
-      out.writeFieldName("relations");
-      operation.relations().serialize(out, nodes);
-    }
-    if (!operation.row().equals(Row.UNKNOWN)) {
-      write(out, nodes, operation.row());
-    }
-    SinkSettings own = settings.forTopic(batch.partition().topic());
-    if (own.isTruncateEnabled()) {
-      out.writeNumberField("time", pendingRecord.createdMillis());
-    }
-    if (own.isEncrypting()) {
-      out.writeBooleanField("encrypt", true);
-    }
-    writeIfAny(out, "encryptFields", own.encryptedFields());
-    out.writeEndObject();
-  }
-
-  private static void write(JsonGenerator out, SerializerProvider nodes, Row row)
-      throws IOException {
-    out.writeObjectFieldStart("row");
-    writeIfAny(out, "keyFormat", row.keyFormat());
-    writeIfAny(out, "owner", row.owner());
-    writeIfAny(out, "table", row.table());
-    writeIfAny(out, "missing", row.missing());
-    if (!row.units().isEmpty()) {
-      nodes.defaultSerializeField("units", row.units(), out);
-    }
-    writeIfAny(out, "decimals", row.decimals());
-    writeIfAny(out, "unchanged", row.unchanged());
-    writeIfAny(out, "kept", row.kept());
-    writeIfAny(out, "version", row.version());
-    Row.KeyChange change = row.keyChange();
-    if (change.formerKey() != null) {
-      nodes.defaultSerializeField("formerKey", change.formerKey(), out);
-      out.writeBooleanField("deleteFormer", change.isDeletingFormer());
-    }
-    if (change.nextKey() != null) {
-      nodes.defaultSerializeField("nextKey", change.nextKey(), out);
-    }
-    if (change.position() != 0) {
-      out.writeNumberField("position", change.position());
-    }
-    out.writeEndObject();
-  }
-
-  private static void writeIfAny(JsonGenerator out, String name, String text) throws IOException {
-    if (!text.isEmpty()) {
-      out.writeStringField(name, text);
-    }
-  }
-
-  private static void writeIfAny(JsonGenerator out, String name, Set<String> texts)
-      throws IOException {
-    if (!texts.isEmpty()) {
-      out.writeArrayFieldStart(name);
-      for (String text : texts) {
-        out.writeString(text);
-      }
-      out.writeEndArray();
-    }
   }
 
   @Override

@@ -120,6 +120,18 @@ record Change(
     return "c".equals(envelope == null ? flattened("__op") : envelope.op());
   }
 
+  /** Returns whether the record says that a snapshot has read its row. */
+  boolean isRead() {
+    return isSnapshotEvent() || flattened("__op").equals("r");
+  }
+
+  /** Returns whether the event is known to come from a source that sends deleted rows in full. */
+  boolean hasCompleteImages() {
+    return envelope != null
+        && envelope.source().value("connector") instanceof String connector
+        && !connector.equals("postgresql");
+  }
+
   boolean isSnapshotEvent() {
     return envelope != null && envelope.op().equals("r");
   }

@@ -1,7 +1,8 @@
 package io.defradb.connect.sink.mapping;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.document.FieldKind;
+import java.math.BigDecimal;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -61,7 +62,7 @@ final class ColumnUnits {
   }
 
   /** Returns the fields of a converted key whose strings may come from a decimal column. */
-  static Set<String> possibleDecimals(RecordFields fields, ObjectNode key) {
+  static Set<String> possibleDecimals(RecordFields fields, JsonNode key) {
     Set<String> names = new TreeSet<>();
     fields
         .entries()
@@ -74,6 +75,36 @@ final class ColumnUnits {
               }
             });
     return names;
+  }
+
+  /**
+   * Returns the fields of a converted key whose strings are numbers. An integer has only one
+   * spelling, so it counts only where it refers to another key.
+   */
+  static Set<String> numbers(
+      RecordFields fields, JsonNode key, @Nullable CollectionSchema shape, boolean isForeign) {
+    Set<String> names = new TreeSet<>();
+    fields
+        .entries()
+        .forEach(
+            (name, entry) -> {
+              boolean isNumber =
+                  FieldTypes.isDecimal(entry)
+                      || (shape != null && shape.decimals().contains(name))
+                      || (entry.value() instanceof Number
+                          && (isForeign || FieldTypes.of(entry) != FieldKind.INT));
+              if (isNumber && isDecimal(key.path(name).textValue())) {
+                names.add(name);
+              }
+            });
+    return names;
+  }
+
+  /** Returns whether two values of keys are strings with the same number. */
+  static boolean isSameNumber(JsonNode first, JsonNode second) {
+    return isDecimal(first.textValue())
+        && isDecimal(second.textValue())
+        && new BigDecimal(first.textValue()).compareTo(new BigDecimal(second.textValue())) == 0;
   }
 
   /** Returns whether Debezium has marked a value as coming from a decimal column. */

@@ -60,9 +60,9 @@ final class KeyReader {
   }
 
   /**
-   * Describes the fields of a key. Keys with different descriptions identify different documents
-   * even if they belong to one row: a decimal's digits depend on its scale, and a time's on its
-   * type.
+   * Describes the fields of a key. Keys with different descriptions may identify different
+   * documents even if they belong to one row: a smaller scale rounds a decimal, and a time's digits
+   * depend on its type.
    */
   static String format(RecordFields fields, CollectionSchema shape) {
     Set<String> parts = new TreeSet<>();
@@ -185,7 +185,10 @@ final class KeyReader {
     try {
       JsonNode first = value(name, key, shape);
       JsonNode second = value(name, other, shape);
-      return first.equals(second) || structure(first).equals(structure(second));
+      boolean isDecimal = FieldTypes.isDecimal(key) || shape.decimals().contains(name);
+      return first.equals(second)
+          || (isDecimal && ColumnUnits.isSameNumber(first, second))
+          || structure(first).equals(structure(second));
     } catch (UnmappableRecordException e) {
       return false;
     }

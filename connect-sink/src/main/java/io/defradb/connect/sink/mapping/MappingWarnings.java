@@ -23,6 +23,7 @@ final class MappingWarnings {
   private final SinkSettings settings;
   private final Set<List<String>> logged = new HashSet<>();
   private final Map<String, String> firstTableByCollection = new HashMap<>();
+  private final Set<String> topicsWithDeleteEvents = new HashSet<>();
 
   MappingWarnings(SinkSettings settings) {
     this.settings = settings;
@@ -49,6 +50,9 @@ final class MappingWarnings {
           topic,
           field);
     }
+    if (!settings.versionField().isEmpty() && !SourceHeaders.isErasure(parsed.record())) {
+      checkDelete(topic, parsed, operation.row().version());
+    }
     if (settings.keyMode() != KeyMode.KAFKA) {
       checkOverlap(topic, parsed.change(), operation);
     }
@@ -63,6 +67,24 @@ final class MappingWarnings {
         "Documents of {} were erased at their source, and {}: erase their copies at the target node",
         topic,
         settings.isDeleteEnabled() ? "a delete keeps their history" : "delete.enabled is false");
+  }
+
+  /** Warns of a delete without a version. A tombstone shares the version of its delete event. */
+  private void checkDelete(String topic, ParsedRecord parsed, Row.Version version) {
+    Change change = parsed.change();
+    if (!change.isDelete() && !change.isRewrittenDelete()) {
+      return;
+    }
+    boolean hasVersion = change.isDelete() ? version.former() != null : !version.field().isEmpty();
+    if (hasVersion) {
+      topicsWithDeleteEvents.add(topic);
+    } else if (parsed.record().value() != null || !topicsWithDeleteEvents.contains(topic)) {
+      once(
+          "Deletes in {} have no value of {}, so a late delete removes a newer document: send delete"
+              + " events with the whole row, in PostgreSQL with REPLICA IDENTITY FULL",
+          topic,
+          settings.versionField());
+    }
   }
 
   private void checkOverlap(String topic, Change change, Operation operation) {
@@ -93,7 +115,7 @@ final class MappingWarnings {
       if (isKey && ColumnUnits.isUndeclaredFraction(field.getValue())) {
         once(
             "In {}, the key field {} may be a decimal. If its scale changes, a snapshot duplicates"
-                + " its documents: set column.propagate.source.type for the column in Debezium",
+                + " its documents, and relations with another scale miss them: set column.propagate.source.type for the column in Debezium",
             topic,
             name);
       } else if (isRespelled(field.getValue(), operation.document().path(name))) {

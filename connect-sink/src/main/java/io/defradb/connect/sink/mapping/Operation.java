@@ -2,6 +2,7 @@ package io.defradb.connect.sink.mapping;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.math.BigDecimal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,21 @@ public record Operation(
   /** Returns the rest of a truncate that has deleted the documents up to a DocID. */
   public Operation after(String deleted) {
     return new Operation(op, collection, deleted, key, document, increments, relations, row);
+  }
+
+  /** Returns the key with one spelling for each number; {@code null} if there is no key. */
+  public @Nullable ObjectNode keyByValue() {
+    if (key == null || row.numbers().isEmpty()) {
+      return key;
+    }
+    ObjectNode byValue = key.deepCopy();
+    for (String field : row.numbers()) {
+      if (key.has(field)) {
+        byValue.put(
+            field, new BigDecimal(key.path(field).asText()).stripTrailingZeros().toString());
+      }
+    }
+    return byValue;
   }
 
   /** Returns whether the operation continues the document of another key. */

@@ -7,7 +7,6 @@ import io.defradb.connect.sink.settings.BinaryText;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.settings.SinkSettings.InsertMode;
 import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -21,7 +20,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
-import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,17 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class RecordMapper {
   private static final Logger LOG = LoggerFactory.getLogger(RecordMapper.class);
 
-  /** The header of events from this product's source that omit some values. */
-  private static final String CLAIM = "defradb.claim";
-
-  /** The header of events from this product's source that can repeat after a switch of hubs. */
-  private static final String GROUP = "defradb.group";
-
-  /** The header of the records with which this product's source erases a document. */
-  private static final String ERASED = "defradb.erased";
-
-  private static final String AFTER = "after.";
-
   private final SinkSettings settings;
   private final Renaming renaming;
   private final CollectionCatalog collectionCatalog;
@@ -56,6 +43,7 @@ public final class RecordMapper {
   private final UnavailableValue placeholder;
   private final RowReader rows;
   private final Relations links;
+  private final RecordVersions versions;
   private final Set<MetadataEvent> loggedKinds = EnumSet.noneOf(MetadataEvent.class);
   private final MappingWarnings warnings;
 
@@ -69,8 +57,9 @@ public final class RecordMapper {
     this.shapes = new SchemaEvolver(settings, collectionCatalog);
     this.selection = new FieldSelection(settings);
     this.placeholder = new UnavailableValue(settings.placeholderBytes());
-    this.rows = new RowReader(settings, keys, selection);
     this.links = new Relations(settings, collectionCatalog, keys);
+    this.versions = new RecordVersions(settings, fieldValues);
+    this.rows = new RowReader(settings, keys, selection, versions, links);
     this.warnings = new MappingWarnings(settings);
   }
 
@@ -109,13 +98,13 @@ public final class RecordMapper {
     if (received.isTruncate()) {
       return truncate(record, received);
     }
-    boolean isErasure = record.headers().lastWithName(ERASED) != null;
+    boolean isErasure = SourceHeaders.isErasure(record);
     if (isErasure) {
       warnings.erased(record.originalTopic());
     }
     Change renamed =
         selection
-            .selected(record, withoutDeletedValues(received))
+            .selected(record, withoutDeletedValues(record, received))
             .renamed(renaming, name -> selection.isUsed(record, name));
     Set<String> unchanged = unchanged(renamed);
     Change change =
@@ -201,7 +190,7 @@ public final class RecordMapper {
   private void requireCountedOnce(SinkRecord record, Operation operation) {
     if (!operation.increments().isEmpty()
         && settings.keyMode() != KeyMode.KAFKA
-        && record.headers().lastWithName(GROUP) != null) {
+        && SourceHeaders.canRepeat(record)) {
       throw new ConnectException(
           "The events of "
               + record.originalTopic()
@@ -231,19 +220,22 @@ public final class RecordMapper {
   }
 
   /**
-   * Reduces a delete that was rewritten as a row to its key and markers. Its other values can be
-   * nulls and zeros that the row never had. Records that get a document of their own stay complete.
+   * Reduces a delete that was rewritten as a row to its key, version and markers. Its other values
+   * can be nulls and zeros that the row never had. Records that get a document of their own stay
+   * complete.
    */
-  private Change withoutDeletedValues(Change change) {
+  private Change withoutDeletedValues(SinkRecord record, Change change) {
     if (!change.isRewrittenDelete() || isDocumentPerRecord()) {
       return change;
     }
+    boolean hasVersion = versions.isInRewrittenDelete(record, change);
     return change.filtered(
-        name ->
-            NodeNames.isReserved(name)
-                || settings
-                    .keyFields()
-                    .contains(settings.renamedFields().getOrDefault(name, name)));
+        name -> {
+          String field = settings.renamedFields().getOrDefault(name, name);
+          return NodeNames.isReserved(name)
+              || settings.keyFields().contains(field)
+              || (hasVersion && field.equals(settings.versionField()));
+        });
   }
 
   /** Returns whether the collection is a log of records, and not a copy of the current rows. */
@@ -336,10 +328,17 @@ public final class RecordMapper {
     Nesting.check(relations);
     if (keyFields == null) {
       return new Operation(
-          op, shape.name(), keys.docId(record), null, document, increments, relations, Row.UNKNOWN);
+          op,
+          shape.name(),
+          keys.docId(record),
+          null,
+          document,
+          increments,
+          relations,
+          rows.describe(foreignKeys, relations, shape));
     }
     ObjectNode key = keys.toJson(keyFields, shape);
-    Row row = rows.describe(parsed, keyFields, key, shape);
+    Row row = rows.describe(parsed, keyFields, key, foreignKeys, relations, shape);
     return new Operation(op, shape.name(), null, key, document, increments, relations, row);
   }
 
@@ -409,22 +408,9 @@ public final class RecordMapper {
    * Their null is not a real value.
    */
   private Set<String> claims(SinkRecord record) {
-    Header header = record.headers().lastWithName(CLAIM);
-    if (header == null || header.value() == null) {
-      return Set.of();
-    }
-    Set<String> claims = new HashSet<>();
-    String listed =
-        header.value() instanceof byte[] bytes
-            ? new String(bytes, StandardCharsets.UTF_8)
-            : header.value().toString();
-    for (String value : listed.split(",", -1)) {
-      if (value.startsWith(AFTER)) {
-        String field = value.substring(AFTER.length());
-        claims.add(settings.renamedFields().getOrDefault(field, field));
-      }
-    }
-    return claims;
+    return SourceHeaders.claims(record).stream()
+        .map(field -> settings.renamedFields().getOrDefault(field, field))
+        .collect(Collectors.toSet());
   }
 
   /**

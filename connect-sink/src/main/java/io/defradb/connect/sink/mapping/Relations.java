@@ -8,6 +8,9 @@ import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.document.FieldKind;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the foreign keys of a record to the keys of related documents. For one thread. */
@@ -35,6 +38,50 @@ record Relations(SinkSettings settings, CollectionCatalog collectionCatalog, Key
       }
     }
     return relations;
+  }
+
+  /**
+   * Returns the fields of related keys whose strings are numbers, as {@code relation.field}.
+   *
+   * @param relatedKeys the result of {@link #toJson}
+   */
+  Set<String> numbers(
+      List<ForeignKey> foreignKeys, ObjectNode relatedKeys, CollectionSchema shape) {
+    return fields(
+        foreignKeys,
+        relatedKeys,
+        (relation, key) ->
+            ColumnUnits.numbers(
+                key,
+                relatedKeys.path(relation),
+                collectionCatalog.related(shape.name(), relation),
+                true));
+  }
+
+  /**
+   * Returns the fields of related keys whose strings may be decimals, as {@code relation.field}.
+   */
+  static Set<String> possibleDecimals(List<ForeignKey> foreignKeys, ObjectNode relatedKeys) {
+    return fields(
+        foreignKeys,
+        relatedKeys,
+        (relation, key) -> ColumnUnits.possibleDecimals(key, relatedKeys.path(relation)));
+  }
+
+  private static Set<String> fields(
+      List<ForeignKey> foreignKeys,
+      ObjectNode relatedKeys,
+      BiFunction<String, RecordFields, Set<String>> selection) {
+    Set<String> names = new TreeSet<>();
+    for (ForeignKey foreignKey : foreignKeys) {
+      String relation = foreignKey.relation().relation();
+      if (relatedKeys.has(relation)) {
+        selection
+            .apply(relation, foreignKey.relatedKey())
+            .forEach(field -> names.add(relation + "." + field));
+      }
+    }
+    return names;
   }
 
   /** Converts a foreign key to the types of the related document's key, so that both are equal. */

@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * @param missing fields of the collection that the table does not have
  * @param units the unit or scale of each field whose stored value does not show it
  * @param decimals key fields of an existing row whose strings may be decimals of another scale
+ * @param numbers key fields whose strings are numbers, which the node matches by value. In both
+ *     sets, {@code relation.field} names a field in the key of a relation
  * @param unchanged fields whose values the record omits because they have not changed
  * @param kept fields whose values only a new document gets
- * @param version the field that shows whether the document is newer than the record; empty = none
  */
 public record Row(
     String keyFormat,
@@ -26,9 +27,10 @@ public record Row(
     Set<String> missing,
     Map<String, String> units,
     Set<String> decimals,
+    Set<String> numbers,
     Set<String> unchanged,
     Set<String> kept,
-    String version,
+    Version version,
     KeyChange keyChange) {
 
   /**
@@ -48,13 +50,50 @@ public record Row(
     public static final KeyChange NONE = new KeyChange(null, false, null, 0);
   }
 
-  /** The description for an operation that identifies its document by the DocID. */
-  public static final Row UNKNOWN =
-      new Row("", "", "", Set.of(), Map.of(), Set.of(), Set.of(), Set.of(), "", KeyChange.NONE);
+  /**
+   * The version that shows whether the document is newer than the record.
+   *
+   * @param field empty = versions are not compared
+   * @param change "insert", "update", "delete", or "unknown" for plain records and tombstones
+   * @param former the field with its value before the change; {@code null} if unknown or not needed
+   */
+  public record Version(String field, String change, @Nullable ObjectNode former) {
+    public static final Version NONE = new Version("", "", null);
+  }
+
+  /** The description of a row about which nothing is known. */
+  public static final Row UNKNOWN = ofRelations(Set.of());
+
+  /** Describes only the numbers in the keys of a row's relations. */
+  static Row ofRelations(Set<String> numbers) {
+    return new Row(
+        "",
+        "",
+        "",
+        Set.of(),
+        Map.of(),
+        Set.of(),
+        numbers,
+        Set.of(),
+        Set.of(),
+        Version.NONE,
+        KeyChange.NONE);
+  }
 
   /** Describes the table that an event at a position of the source's log truncates. */
   static Row ofTruncate(String owner, String table, long position) {
     var change = new KeyChange(null, false, null, position);
-    return new Row("", owner, table, Set.of(), Map.of(), Set.of(), Set.of(), Set.of(), "", change);
+    return new Row(
+        "",
+        owner,
+        table,
+        Set.of(),
+        Map.of(),
+        Set.of(),
+        Set.of(),
+        Set.of(),
+        Set.of(),
+        Version.NONE,
+        change);
   }
 }

@@ -10,14 +10,25 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Derives the {@link Row} of a record: its table, absent columns and former key. Immutable. */
+/**
+ * Derives the {@link Row} of a record: its table, absent columns and former key. For one thread.
+ */
 final class RowReader {
   private final SinkSettings settings;
   private final KeyReader keys;
   private final FieldSelection selection;
   private final ChangedKeys changedKeys;
+  private final RecordVersions versions;
+  private final Relations relations;
 
-  RowReader(SinkSettings settings, KeyReader keys, FieldSelection selection) {
+  RowReader(
+      SinkSettings settings,
+      KeyReader keys,
+      FieldSelection selection,
+      RecordVersions versions,
+      Relations relations) {
+    this.versions = versions;
+    this.relations = relations;
     this.settings = settings;
     this.keys = keys;
     this.selection = selection;
@@ -28,27 +39,46 @@ final class RowReader {
    * Describes the row of a record with a business key.
    *
    * @param key the converted {@code keyFields}
+   * @param relatedKeys the converted {@code foreignKeys}, by relation
    */
   Row describe(
-      ParsedRecord parsed, RecordFields keyFields, ObjectNode key, CollectionSchema shape) {
+      ParsedRecord parsed,
+      RecordFields keyFields,
+      ObjectNode key,
+      List<ForeignKey> foreignKeys,
+      ObjectNode relatedKeys,
+      CollectionSchema shape) {
     Change change = parsed.change();
     String table = table(parsed.record(), change);
     Set<String> missing =
         table.isEmpty() || change.isDelete() ? new TreeSet<>() : absentFields(parsed, shape);
     missing.removeAll(settings.renamedFields().keySet()); // the column exists under another name
+    Set<String> numbers = ColumnUnits.numbers(keyFields, key, shape, false);
+    numbers.addAll(relations.numbers(foreignKeys, relatedKeys, shape));
+    Set<String> decimals = new TreeSet<>();
+    if (!table.isEmpty() && change.isOfExistingRow()) {
+      decimals.addAll(ColumnUnits.possibleDecimals(keyFields, key));
+    }
+    if (!table.isEmpty() && !settings.isShared()) {
+      decimals.addAll(Relations.possibleDecimals(foreignKeys, relatedKeys));
+    }
     return new Row(
         settings.isShared() ? "" : KeyReader.format(keyFields, shape),
         parsed.owner(),
         table,
         missing,
         ColumnUnits.of(keyFields, parsed.written(), shape),
-        !table.isEmpty() && change.isOfExistingRow()
-            ? ColumnUnits.possibleDecimals(keyFields, key)
-            : Set.of(),
+        decimals,
+        numbers,
         parsed.unchanged(),
         KeptFields.of(change, settings),
-        change.isDelete() || change.isRewrittenDelete() ? "" : settings.versionField(),
+        versions.of(parsed, keyFields, shape),
         keyChange(parsed, keyFields, key, shape));
+  }
+
+  /** Describes the row of a record that names its document by the DocID. */
+  Row describe(List<ForeignKey> foreignKeys, ObjectNode relatedKeys, CollectionSchema shape) {
+    return Row.ofRelations(relations.numbers(foreignKeys, relatedKeys, shape));
   }
 
   /** Returns the table of a record that is a delete event or lists all columns; empty otherwise. */
@@ -97,7 +127,16 @@ final class RowReader {
       return null;
     }
     ObjectNode former = keys.toJson(fields, shape);
-    return former.equals(keys.toJson(key, shape)) ? null : former;
+    ObjectNode current = keys.toJson(key, shape);
+    Set<String> numbers = ColumnUnits.numbers(key, current, shape, false);
+    boolean isSame =
+        key.entries().keySet().stream()
+            .allMatch(
+                name ->
+                    former.path(name).equals(current.path(name))
+                        || (numbers.contains(name)
+                            && ColumnUnits.isSameNumber(former.path(name), current.path(name))));
+    return isSame ? null : former;
   }
 
   /**
@@ -111,22 +150,22 @@ final class RowReader {
       ObjectNode next = nextKey(parsed.record(), keyFields, shape);
       return new KeyChange(null, false, next, change.position());
     }
+    long position = settings.versionField().isEmpty() ? 0 : change.position();
+    var sameKey = new KeyChange(null, false, null, position);
     ObjectNode replaced = settings.isDeleteEnabled() ? replacedKey(parsed, shape) : null;
     if (replaced != null) {
-      return new KeyChange(replaced, true, null, 0);
+      return new KeyChange(replaced, true, null, position);
     }
     if (parsed.unchanged().isEmpty()) {
-      return KeyChange.NONE;
+      return sameKey;
     }
     RecordFields former = changedKeys.beforeCreate(parsed.record(), keyFields);
     if (former == null) {
-      return change.isInsert()
-          ? KeyChange.NONE
-          : new KeyChange(key, false, null, change.position());
+      return change.isInsert() ? sameKey : new KeyChange(key, false, null, change.position());
     }
     return settings.isDeleteEnabled()
         ? new KeyChange(keys.toJson(former, shape), false, null, change.position())
-        : KeyChange.NONE;
+        : sameKey;
   }
 
   private @Nullable ObjectNode nextKey(

@@ -273,8 +273,8 @@ public final class DocumentConfigKeys {
         Type.STRING,
         "",
         Importance.LOW,
-        "An Int or DateTime field that every writer increases. A record with a smaller value than"
-            + " its document writes no values.",
+        "An Int or DateTime field that every writer increases. A record with a smaller value neither"
+            + " overwrites newer values, nor deletes a newer document, nor brings a deleted one back.",
         GROUP,
         20,
         Width.MEDIUM,

@@ -14,6 +14,7 @@ import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ final class BatchWriter {
   private final int retriesMax;
   private final Duration retryDelay;
   private final SinkMetrics metrics;
+  private final AtomicLong outdated = new AtomicLong();
 
   /**
    * @param peers waits for peers that must store a batch, too
@@ -209,10 +211,24 @@ final class BatchWriter {
               .send(batch.part(List.of(new PendingRecord(truncate.record(), rest)), batch.after()))
               .results();
     }
+    results.stream().filter(OperationResult::isOutdated).forEach(it -> logOutdated(batch, it));
     peers.await();
     Duration took = Duration.ofNanos(System.nanoTime() - begin);
     int known = (int) results.stream().filter(OperationResult::isDuplicate).count();
     metrics.stored(results.size(), known, took, batch.newestMillis());
+  }
+
+  private void logOutdated(Batch batch, OperationResult result) {
+    long count = outdated.incrementAndGet();
+    if (Long.bitCount(count) == 1) { // increasingly rarely
+      LOG.warn(
+          "The record at offset {} of {} is skipped (number {} of this task): by version.field, it"
+              + " deletes a newer document or is older than its row's delete. If it is not late,"
+              + " check that versions always increase, and that deletes have the whole row",
+          result.offset(),
+          batch.partition(),
+          count);
+    }
   }
 
   /**

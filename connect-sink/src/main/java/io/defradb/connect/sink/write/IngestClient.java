@@ -25,6 +25,11 @@ public interface IngestClient extends AutoCloseable {
       return status.equals("duplicate");
     }
 
+    /** Returns whether a newer version has kept the record from deleting or creating. */
+    boolean isOutdated() {
+      return status.equals("outdated");
+    }
+
     /** Returns whether a truncate has only deleted the documents up to {@code docId}. */
     boolean isPartial() {
       return status.equals("truncating");

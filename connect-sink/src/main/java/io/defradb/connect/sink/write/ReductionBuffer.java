@@ -23,7 +23,8 @@ final class ReductionBuffer {
   private record Target(
       String op, String collection, @Nullable String docId, @Nullable Object key) {
     static Target of(Operation operation) {
-      return new Target(operation.op(), operation.collection(), operation.docId(), operation.key());
+      return new Target(
+          operation.op(), operation.collection(), operation.docId(), operation.keyByValue());
     }
   }
 
@@ -44,7 +45,7 @@ final class ReductionBuffer {
       boolean isAbsorbing =
           ABSORBING.contains(operation.op())
               && operation.increments().isEmpty()
-              && operation.row().version().isEmpty()
+              && operation.row().version().field().isEmpty()
               && !operation.isKeyChanged();
       if (!isAbsorbing) {
         last.clear(); // it may refer to any of these documents by another key

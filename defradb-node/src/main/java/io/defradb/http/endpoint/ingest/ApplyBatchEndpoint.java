@@ -53,6 +53,8 @@ final class ApplyBatchEndpoint implements Endpoint {
           "missing":{"type":"array","items":{"type":"string"}},
           "units":{"type":"object","additionalProperties":{"type":"string"}},
           "decimals":{"type":"array","items":{"type":"string"}},
+          "numbers":{"type":"array","items":{"type":"string"}},
+          "change":{"enum":["insert","update","delete","unknown"]},"formerVersion":{"type":"object"},
           "nextKey":{"type":"object"},"position":{"type":"integer"},
           "unchanged":{"type":"array","items":{"type":"string"}},
           "kept":{"type":"array","items":{"type":"string"}},"version":{"type":"string"},
@@ -67,7 +69,7 @@ final class ApplyBatchEndpoint implements Endpoint {
       "results":{"type":"array","items":{"type":"object","properties":{
       "offset":{"type":"integer"},"docID":{"type":"string"},
       "status":{"enum":["created","updated","unchanged","deleted","absent","duplicate",
-      "truncating","truncated"]}}}}}}\
+      "outdated","truncating","truncated"]}}}}}}\
       """;
 
   private final Ingest ingest;

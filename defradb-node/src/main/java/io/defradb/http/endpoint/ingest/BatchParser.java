@@ -249,9 +249,12 @@ final class BatchParser {
     Set<String> missing = Set.of();
     Map<String, String> units = Map.of();
     Set<String> decimals = Set.of();
+    Set<String> numbers = Set.of();
     Set<String> unchanged = Set.of();
     Set<String> kept = Set.of();
     String version = "";
+    UpdateLimits.Change change = null;
+    Bytes formerVersion = null;
     Bytes formerKey = null;
     boolean isDeletingFormer = false;
     Bytes nextKey = null;
@@ -266,9 +269,12 @@ final class BatchParser {
         case "missing" -> missing = texts(name);
         case "units" -> units = textsByName(name);
         case "decimals" -> decimals = texts(name);
+        case "numbers" -> numbers = texts(name);
         case "unchanged" -> unchanged = texts(name);
         case "kept" -> kept = texts(name);
         case "version" -> version = text(name);
+        case "change" -> change = change();
+        case "formerVersion" -> formerVersion = object(name);
         case "formerKey" -> formerKey = object(name);
         case "deleteFormer" -> isDeletingFormer = bool(name);
         case "nextKey" -> nextKey = object(name);
@@ -284,9 +290,10 @@ final class BatchParser {
         missing,
         units,
         decimals,
+        numbers,
         unchanged,
         keyChange,
-        new UpdateLimits(kept, version));
+        new UpdateLimits(kept, version, change, formerVersion));
   }
 
   private static Target all(@Nullable Bytes key, @Nullable String afterDocId) {
@@ -314,6 +321,17 @@ final class BatchParser {
       throw invalid("unknown operation", "Op", text);
     }
     return kind;
+  }
+
+  private UpdateLimits.Change change() throws IOException {
+    String text = text("change");
+    return switch (text) {
+      case "insert" -> UpdateLimits.Change.INSERT;
+      case "update" -> UpdateLimits.Change.UPDATE;
+      case "delete" -> UpdateLimits.Change.DELETE;
+      case "unknown" -> UpdateLimits.Change.UNKNOWN;
+      default -> throw invalid("unknown change", "Change", text);
+    };
   }
 
   private boolean isByIndex() throws IOException {

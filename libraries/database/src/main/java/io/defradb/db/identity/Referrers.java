@@ -8,6 +8,7 @@ import io.defradb.document.Value;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.RelationSides;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -26,8 +27,8 @@ public final class Referrers {
     this.writer = writer;
   }
 
-  /** Updates all documents that refer to the document {@code from} of the collection. */
-  public void move(CollectionVersion target, DocId from, DocId to) {
+  /** Updates all documents that refer to one of the DocIDs {@code from} in a collection. */
+  public void move(CollectionVersion target, List<DocId> from, DocId to) {
     for (CollectionVersion collection : catalog.active()) {
       for (CollectionField field : collection.fields()) {
         if (!collection.isView() && refersTo(collection, field, target)) {
@@ -35,8 +36,10 @@ public final class Referrers {
           if (DeclaredKey.includes(collection, keyField)) {
             continue; // a key cannot change
           }
-          for (DocId referrer : documents.referring(collection, keyField, from)) {
-            writer.update(collection, referrer, Map.of(keyField, new Value.Text(to.text())));
+          for (DocId former : from) {
+            for (DocId referrer : documents.referring(collection, keyField, former)) {
+              writer.update(collection, referrer, Map.of(keyField, new Value.Text(to.text())));
+            }
           }
         }
       }

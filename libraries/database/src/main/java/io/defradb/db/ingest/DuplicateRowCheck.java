@@ -10,13 +10,11 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
-import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 
 /**
  * Rejects the row of a table whose key finds no document although the row has one: a document that
@@ -28,8 +26,6 @@ final class DuplicateRowCheck {
   private static final int DOCUMENTS_MAX = 1000;
 
   private static final long BYTES_MAX = 1 << 20;
-  private static final int SCALE_MAX = 20;
-  private static final Pattern DECIMAL = Pattern.compile("-?[0-9]{1,100}(\\.[0-9]{1,100})?");
 
   private final DocumentFinder finder;
   private final DocumentReader snapshot;
@@ -52,22 +48,16 @@ final class DuplicateRowCheck {
       Map<String, Value> key,
       Set<String> decimals,
       boolean isByIndex) {
-    for (String field : decimals) {
-      if (!(key.get(field) instanceof Value.Text text)
-          || !DECIMAL.matcher(text.value()).matches()) {
-        continue;
-      }
-      BigDecimal number = new BigDecimal(text.value()).stripTrailingZeros();
-      Map<String, Value> other = new HashMap<>(key);
-      for (int scale = Math.max(0, number.scale()); scale <= SCALE_MAX; scale++) {
-        other.put(field, new Value.Text(number.setScale(scale).toPlainString()));
-        Found found = finder.byKey(collection, other, isByIndex);
+    for (String field : NumericKeys.scales(key, decimals).keySet()) {
+      for (int scale = 0; scale <= NumericKeys.SCALE_MAX; scale++) {
+        Found found =
+            finder.byKey(collection, NumericKeys.spelled(key, Map.of(field, scale)), isByIndex);
         if (found.live() != null) {
           throw new DefraException(
               ErrorCode.INVALID_ARGUMENT,
-              "the scale of a decimal key seems to have changed: write a snapshot to another"
-                  + " collection with the sink's collection.name.format, or set collection.shared=true"
-                  + " if the keys are strings of different rows",
+              "a key that may be a decimal has a document with another scale: if it is a number,"
+                  + " declare its field with @decimal, or let Debezium propagate the column's type;"
+                  + " set the sink's collection.shared=true if the keys are strings of different rows",
               "Field",
               field,
               "DocID",

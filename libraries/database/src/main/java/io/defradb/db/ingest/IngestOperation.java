@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param increments JSON object of amounts to add to counters; {@code null}: none
  * @param relations business keys of the related documents, by relation
  * @param encryption of the document, if the operation creates it
- * @param row the row of the source; only used if the target is a key
+ * @param row the row of the source; with a DocID as the target, only its relations are used
  * @param recordId identifies the record, so that its increments count once however many nodes apply
  *     it; empty: none
  * @param time when the source wrote the record, in epoch milliseconds; 0: unknown; {@code null}:

@@ -19,6 +19,8 @@ public record IngestResult(String feedId, long offset, List<Outcome> outcomes) {
     UNCHANGED("unchanged"),
     DELETED("deleted"),
     ABSENT("absent"),
+    /** A newer version has kept the record from deleting or creating its document. */
+    OUTDATED("outdated"),
     /**
      * Documents remain, so the position has not moved. The DocID is that of the last deleted one.
      */

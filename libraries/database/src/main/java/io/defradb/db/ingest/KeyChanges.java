@@ -74,8 +74,14 @@ final class KeyChanges {
    * then belongs to a later row with the same key, whose create was rejected.
    */
   boolean isDeletedBefore(IngestCollection collection, DocId deleted, long position) {
-    String deletedAt = entries.read(deleteEntry(collection, deleted));
-    return !deletedAt.isEmpty() && Long.parseLong(deletedAt) < position;
+    long deletedAt = deletePosition(collection, deleted);
+    return deletedAt != 0 && deletedAt < position;
+  }
+
+  /** Returns the position of a document's delete in the source's log; 0 if it is unknown. */
+  long deletePosition(IngestCollection collection, DocId deleted) {
+    String position = entries.read(deleteEntry(collection, deleted));
+    return position.isEmpty() ? 0 : Long.parseLong(position);
   }
 
   private Entry deleteEntry(IngestCollection collection, DocId deleted) {

@@ -19,11 +19,12 @@ record OmittedValues(DocumentReader documents, DocumentFinder finder, KeyChanges
       Map<String, Value> formerKey,
       Map<String, Value> key,
       long position,
-      Found found) {
+      NumericKeys.Match match) {
+    Found found = match.found();
     if (formerKey.equals(key)) {
       return found.live() == null
           ? finder
-              .predecessor(collection, key, found)
+              .predecessor(collection, match.key(), found)
               .filter(deleted -> !keyChanges.isDeletedBefore(collection, deleted.docId(), position))
           : Optional.empty();
     }

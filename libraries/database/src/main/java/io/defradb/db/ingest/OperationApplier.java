@@ -7,11 +7,13 @@ import io.defradb.db.DocumentWriter;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.identity.KeyFinder.Found;
+import io.defradb.db.identity.Referrers;
 import io.defradb.db.ingest.IngestOperation.ByDocId;
 import io.defradb.db.ingest.IngestOperation.ByKey;
 import io.defradb.db.ingest.IngestOperation.Kind;
 import io.defradb.db.ingest.IngestResult.Outcome;
 import io.defradb.db.ingest.IngestResult.Status;
+import io.defradb.db.ingest.NumericKeys.Match;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
@@ -20,6 +22,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +44,10 @@ final class OperationApplier {
   private final TruncateOrder order;
   private final DuplicateRowCheck duplicates;
   private final DocumentReader documents;
+  private final SourceEntries entries;
+  private final SourcePartition partition;
+  private final NumericKeys numericKeys;
+  private final RelatedDocuments related;
 
   private final Map<String, IngestCollection> collections = new HashMap<>();
 
@@ -49,7 +56,8 @@ final class OperationApplier {
       Transaction snapshot,
       Principal principal,
       SourcePartition partition) {
-    var entries = new SourceEntries(transaction);
+    this.partition = partition;
+    this.entries = new SourceEntries(transaction);
     this.documents = transaction.documents(principal);
     this.transaction = transaction;
     this.finder = new DocumentFinder(documents, transaction.local());
@@ -59,6 +67,9 @@ final class OperationApplier {
     this.omitted = new OmittedValues(documents, finder, keyChanges);
     this.order = new TruncateOrder(entries, transaction.local(), partition);
     this.duplicates = new DuplicateRowCheck(finder, snapshot.documents(principal));
+    var referrers = new Referrers(transaction.catalog(), documents, writer);
+    this.numericKeys = new NumericKeys(finder, entries, tables, transaction.markers(), referrers);
+    this.related = new RelatedDocuments(numericKeys, duplicates);
   }
 
   Outcome apply(IngestOperation operation) {
@@ -119,43 +130,65 @@ final class OperationApplier {
     Optional<StoredDocument> replaced =
         operation.kind() == Kind.DELETE
             ? Optional.empty()
-            : deleteFormer(collection, row.keyChange(), target.isByIndex());
-    Found found = find(collection, row, key, target.isByIndex());
+            : deleteFormer(operation, collection, target.isByIndex());
+    Match match = find(collection, row, key, target.isByIndex());
+    Found found = match.found();
     if (operation.kind() == Kind.DELETE || operation.kind() == Kind.UPDATE) {
       writer.requireNotEvicted(collection.version(), found.docId());
     }
-    if (operation.kind() == Kind.DELETE) {
-      if (found.live() != null) {
-        keyChanges.recordDelete(collection, key, row.keyChange(), found.docId());
-      }
-      return delete(operation, collection, found);
+    var guard = new VersionGuard(entries, partition, collection, operation, key);
+    if (operation.kind() != Kind.DELETE) {
+      return write(operation, collection, key, match, replaced, guard);
     }
+    if (!guard.admitDelete(found.live())) {
+      return new Outcome(operation.offset(), Status.OUTDATED, found.docId());
+    }
+    if (found.live() != null) {
+      keyChanges.recordDelete(collection, key, row.keyChange(), found.docId());
+    }
+    return delete(operation, collection, found);
+  }
+
+  /**
+   * Creates or updates the document of a key.
+   *
+   * @param key the key as the record spells it
+   * @param replaced the document of the former key, if the operation deletes it
+   */
+  private Outcome write(
+      IngestOperation operation,
+      IngestCollection collection,
+      Map<String, Value> key,
+      Match match,
+      Optional<StoredDocument> replaced,
+      VersionGuard guard) {
+    SourceRow row = operation.row();
+    Found found = match.found();
     Map<String, Value> document = document(operation, collection, key);
-    row.limits().requireVersion(collection, document);
+    guard.requireVersion(document);
     Set<String> dropped = tables.droppedFields(collection, row, document.keySet());
     Bytes formerJson = row.keyChange().formerKey();
     Map<String, Value> formerKey = formerJson == null ? null : collection.parseKey(formerJson);
+    boolean isNewKey = formerKey != null && !formerKey.equals(key);
     Optional<StoredDocument> former =
         formerKey == null || row.keyChange().isDeletingFormer()
             ? replaced
             : omitted.deletedDocument(
-                collection, formerKey, key, row.keyChange().position(), found);
+                collection, formerKey, key, row.keyChange().position(), match);
     if (found.live() == null) {
+      if (!guard.admitCreate(
+          document, () -> finder.predecessor(collection, match.key(), found), isNewKey)) {
+        return new Outcome(operation.offset(), Status.OUTDATED, null);
+      }
       if (operation.kind() == Kind.UPDATE) {
         throw notFound(found.docId());
       }
+      Map<String, Value> stated = new HashMap<>(document);
       document.putAll(OmittedValues.of(collection, row, former));
-      if (!hasSharedIncrements(operation, collection)) {
-        return create(operation, collection, key, found, document);
-      }
-      writer.createByKey(
-          collection.version(),
-          new DocumentWriter.FreeKey(key, found.generation(), found.docId()),
-          document,
-          Map.of(),
-          operation.encryption());
-      updateOnce(operation, collection, key, found, Map.of());
-      return new Outcome(operation.offset(), Status.CREATED, found.docId());
+      DocId created = create(operation, collection, match.key(), found, document);
+      guard.recordCreate(created, stated);
+      numericKeys.recordCreate(collection, match.key(), row.numbers(), created);
+      return new Outcome(operation.offset(), Status.CREATED, created);
     }
     if (operation.kind() == Kind.CREATE) {
       throw new DefraException(
@@ -164,21 +197,19 @@ final class OperationApplier {
           "DocID",
           found.docId());
     }
-    if (formerKey != null && !formerKey.equals(key)) {
+    if (isNewKey) {
       OmittedValues.requireEqual(collection, row, former, found.live());
     }
     dropped.forEach(name -> document.putIfAbsent(name, Value.NULL));
-    if (row.limits().isOutdated(collection, found.live(), document)) {
-      document.clear();
-    } else if (formerKey == null || formerKey.equals(key)) { // otherwise it is another row's
-      document.keySet().removeAll(row.limits().kept());
+    // The document of a new key has the values of another row, so none of them are kept.
+    if (!guard.limitUpdate(found.live(), document, isNewKey ? Set.of() : row.limits().kept())) {
+      return new Outcome(operation.offset(), Status.OUTDATED, found.docId());
     }
     if (!hasSharedIncrements(operation, collection)) {
       return update(operation, collection, found.live(), document);
     }
-    boolean isChanged =
-        updateOnce(
-            operation, collection, key, found, differences(collection, found.live(), document));
+    Map<String, Value> changes = differences(collection, found.live(), document);
+    boolean isChanged = updateOnce(operation, collection, match.key(), found, changes);
     return new Outcome(
         operation.offset(), isChanged ? Status.UPDATED : Status.UNCHANGED, found.docId());
   }
@@ -220,33 +251,46 @@ final class OperationApplier {
   }
 
   /** Finds the document of a key, and rejects a table's row whose document the key misses. */
-  private Found find(
+  private Match find(
       IngestCollection collection, SourceRow row, Map<String, Value> key, boolean isByIndex) {
-    Found found = finder.byKey(collection, key, isByIndex);
+    Match match = numericKeys.find(collection, key, row.numbers(), isByIndex);
+    Found found = match.found();
     if (found.live() == null && !row.table().isEmpty() && !row.keyFormat().isEmpty()) {
       if (found.generation() == 0) {
-        duplicates.requireNoOtherScale(collection, key, row.decimals(), isByIndex);
+        Set<String> doubtful = new HashSet<>(row.decimals());
+        doubtful.removeAll(row.numbers());
+        duplicates.requireNoOtherScale(collection, key, doubtful, isByIndex);
       }
       if (!isByIndex) {
         duplicates.requireNoClientDocument(collection, key);
       }
     }
-    return found;
+    return match;
   }
 
-  /** Deletes and returns the document of the row's former key, if the operation says so. */
+  /**
+   * Returns the document of the row's former key, if the operation deletes that key. The document
+   * stays if it is newer than the record.
+   */
   private Optional<StoredDocument> deleteFormer(
-      IngestCollection collection, SourceRow.KeyChange change, boolean isByIndex) {
+      IngestOperation operation, IngestCollection collection, boolean isByIndex) {
+    SourceRow.KeyChange change = operation.row().keyChange();
     if (change.formerKey() == null || !change.isDeletingFormer()) {
       return Optional.empty();
     }
     Map<String, Value> key = collection.parseKey(change.formerKey());
-    Found found = finder.byKey(collection, key, isByIndex);
+    Match match = numericKeys.find(collection, key, operation.row().numbers(), isByIndex);
+    Found found = match.found();
+    boolean isAdmitted =
+        new VersionGuard(entries, partition, collection, operation, key)
+            .admitKeyChange(found.live(), operation);
     if (found.live() == null) {
       writer.requireNotEvicted(collection.version(), found.docId());
-      return finder.predecessor(collection, key, found);
+      return finder.predecessor(collection, match.key(), found);
     }
-    writer.delete(collection.version(), found.docId());
+    if (isAdmitted) {
+      writer.delete(collection.version(), found.docId());
+    }
     return Optional.of(found.live());
   }
 
@@ -262,7 +306,7 @@ final class OperationApplier {
    * Creates a document. The first commit contains only the key, so that the DocID depends only on
    * it.
    */
-  private Outcome create(
+  private DocId create(
       IngestOperation operation,
       IngestCollection collection,
       Map<String, Value> key,
@@ -271,17 +315,20 @@ final class OperationApplier {
     CollectionVersion version = collection.version();
     Map<String, Value> increments = increments(operation, collection);
     DocId docId = found.docId();
-    if (collection.declaresOtherKey(key)) {
+    var free = new DocumentWriter.FreeKey(key, found.generation(), docId);
+    if (hasSharedIncrements(operation, collection)) {
+      writer.createByKey(version, free, document, Map.of(), operation.encryption());
+      updateOnce(operation, collection, key, found, Map.of());
+    } else if (collection.declaresOtherKey(key)) {
       document.putAll(key);
       docId = writer.create(version, document, operation.encryption());
       if (!increments.isEmpty()) {
         writer.update(version, docId, increments);
       }
     } else {
-      var free = new DocumentWriter.FreeKey(key, found.generation(), docId);
       writer.createByKey(version, free, document, increments, operation.encryption());
     }
-    return new Outcome(operation.offset(), Status.CREATED, docId);
+    return docId;
   }
 
   /** Updates a document. Writes only values that differ from the stored ones. */
@@ -319,10 +366,14 @@ final class OperationApplier {
     operation
         .relations()
         .forEach(
-            (relation, relatedKey) ->
-                document.put(
-                    IngestCollection.relationKeyField(relation),
-                    related(collection, relation, relatedKey)));
+            (relation, relatedKey) -> {
+              IngestCollection target =
+                  collections.computeIfAbsent(
+                      collection.related(relation, transaction.catalog()), this::collection);
+              DocId docId = related.find(target, relation, relatedKey, operation.row());
+              document.put(
+                  IngestCollection.relationKeyField(relation), new Value.Text(docId.text()));
+            });
     if (collection.hasGenerations()) {
       document.remove(
           DocumentIdentity.GENERATION); // set by this node; a later change event contains it
@@ -335,26 +386,6 @@ final class OperationApplier {
           }
         });
     return document;
-  }
-
-  /**
-   * Returns the DocID of a related document. The document need not exist yet, because its DocID is
-   * derived from its business key. A unique index on the key also finds a document that was created
-   * in another way.
-   */
-  private Value related(IngestCollection collection, String relation, Bytes json) {
-    IngestCollection target =
-        collections.computeIfAbsent(
-            collection.related(relation, transaction.catalog()), this::collection);
-    Map<String, Value> key = target.parseKey(json);
-    Found found = finder.byKey(target, key, target.uniqueIndexOn(key).isPresent());
-    if (found.live() == null && target.declaresOtherKey(key)) {
-      throw IngestCollection.invalidKey(
-          "the related document does not exist yet: refer to it by its declared key",
-          "Relation",
-          relation);
-    }
-    return new Value.Text(found.docId().text());
   }
 
   private static Map<String, Value> increments(

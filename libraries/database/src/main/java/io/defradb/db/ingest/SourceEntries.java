@@ -67,4 +67,14 @@ final class SourceEntries {
         .local()
         .put(Space.INGEST_SOURCE, entry.bytes(), value.getBytes(StandardCharsets.UTF_8));
   }
+
+  /** Removes an entry, and returns whether it existed. */
+  boolean remove(Entry entry) {
+    if (read(entry).isEmpty()) {
+      return false;
+    }
+    values.put(entry, "");
+    transaction.local().delete(Space.INGEST_SOURCE, entry.bytes());
+    return true;
+  }
 }

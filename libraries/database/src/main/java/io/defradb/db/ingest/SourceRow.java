@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param missing fields of the collection that the table does not have
  * @param units the unit or scale of each field whose stored value does not show it
  * @param decimals key fields of an existing row whose strings may be decimals of another scale
+ * @param numbers key fields whose strings are numbers, and match by value. In both sets, {@code
+ *     relation.field} names a field in the key of a relation
  * @param unchanged fields whose values the record omits because they have not changed
  */
 public record SourceRow(
@@ -25,6 +27,7 @@ public record SourceRow(
     Set<String> missing,
     Map<String, String> units,
     Set<String> decimals,
+    Set<String> numbers,
     Set<String> unchanged,
     KeyChange keyChange,
     UpdateLimits limits) {
@@ -46,12 +49,22 @@ public record SourceRow(
   /** The description of a record about whose source nothing is known. */
   public static final SourceRow UNKNOWN =
       new SourceRow(
-          "", "", "", Set.of(), Map.of(), Set.of(), Set.of(), KeyChange.NONE, UpdateLimits.NONE);
+          "",
+          "",
+          "",
+          Set.of(),
+          Map.of(),
+          Set.of(),
+          Set.of(),
+          Set.of(),
+          KeyChange.NONE,
+          UpdateLimits.NONE);
 
   public SourceRow {
     missing = Set.copyOf(missing);
     units = Map.copyOf(units);
     decimals = Set.copyOf(decimals);
+    numbers = Set.copyOf(numbers);
     unchanged = Set.copyOf(unchanged);
   }
 }

@@ -10,10 +10,14 @@ import io.defradb.error.ErrorCode;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Remembers which external tables are written to each collection, with their keys and columns, and
@@ -23,10 +27,16 @@ import java.util.TreeSet;
 final class SourceTables {
   private static final int SOURCES_MAX = 1000;
 
+  /** Matches a field and its scale in the format of a key. */
+  private static final Pattern SCALED_FIELD = Pattern.compile("(\\w+) with scale ([0-9]{1,4})\\b");
+
+  private static final Pattern SCALE_UNIT = Pattern.compile("scale ([0-9]{1,4})");
+
   private final SourceEntries entries;
   private final DocumentReader documents;
   private final SourcePartition partition;
   private final Map<Entry, Set<String>> fieldSets = new HashMap<>();
+  private final Map<IngestCollection, Set<Map<String, Integer>>> keyScales = new HashMap<>();
 
   SourceTables(SourceEntries entries, DocumentReader documents, SourcePartition partition) {
     this.entries = entries;
@@ -77,7 +87,7 @@ final class SourceTables {
   void requireKeyFormat(IngestCollection collection, SourceRow row) {
     Entry entry = entries.entry(collection, 'k', List.of(partition.topic()));
     String format = bind(collection, entry, row.keyFormat());
-    if (!format.equals(row.keyFormat())) {
+    if (!format.equals(row.keyFormat()) && !hasWiderScales(format, row)) {
       throw new DefraException(
               ErrorCode.INVALID_ARGUMENT,
               "the fields of the key have changed, so existing documents would be duplicated: give a"
@@ -92,6 +102,60 @@ final class SourceTables {
     }
   }
 
+  /**
+   * Returns whether a key differs from its former format only by greater scales of numbers. A
+   * smaller scale may have rounded the keys of existing rows.
+   */
+  private static boolean hasWiderScales(String format, SourceRow row) {
+    Map<String, Integer> former = scales(format);
+    Map<String, Integer> current = scales(row.keyFormat());
+    return withoutScales(format, row).equals(withoutScales(row.keyFormat(), row))
+        && former.entrySet().stream()
+            .allMatch(scale -> scale.getValue() <= current.getOrDefault(scale.getKey(), 0));
+  }
+
+  /** Returns the scales in the format of a key, in a map that the caller may change. */
+  private static Map<String, Integer> scales(String format) {
+    Map<String, Integer> scales = new HashMap<>();
+    SCALED_FIELD
+        .matcher(format)
+        .results()
+        .forEach(part -> scales.put(part.group(1), Integer.valueOf(part.group(2))));
+    return scales;
+  }
+
+  /** Returns the scale that a unit states; -1 for other units. */
+  private static int scale(String unit) {
+    Matcher scale = SCALE_UNIT.matcher(unit);
+    return scale.matches() ? Integer.parseInt(scale.group(1)) : -1;
+  }
+
+  /** Removes the scales of the fields that match by value from the format of a key. */
+  private static String withoutScales(String format, SourceRow row) {
+    return SCALED_FIELD
+        .matcher(format)
+        .replaceAll(part -> row.numbers().contains(part.group(1)) ? "$1" : "$0");
+  }
+
+  /** Returns the scales by field that the key of each topic had in its first record. */
+  Set<Map<String, Integer>> keyScales(IngestCollection collection) {
+    return keyScales.computeIfAbsent(collection, this::readKeyScales);
+  }
+
+  private Set<Map<String, Integer>> readKeyScales(IngestCollection collection) {
+    Map<String, Map<String, Integer>> byTopic = new TreeMap<>();
+    for (List<String> names : entries.names(collection, 'k', SOURCES_MAX)) {
+      byTopic.put(names.get(0), scales(entries.read(entries.entry(collection, 'k', names))));
+    }
+    for (List<String> names : entries.names(collection, 'u', SOURCES_MAX)) {
+      int scale = scale(entries.read(entries.entry(collection, 'u', names)));
+      if (scale >= 0) {
+        byTopic.computeIfAbsent(names.get(0), any -> new HashMap<>()).put(names.get(1), scale);
+      }
+    }
+    return new LinkedHashSet<>(byTopic.values());
+  }
+
   /** Rejects a value in another unit or scale than the values that its field already has. */
   void requireUnits(IngestCollection collection, SourceRow row, Set<String> keyFields) {
     row.units()
@@ -102,7 +166,11 @@ final class SourceTables {
                       collection,
                       entries.entry(collection, 'u', List.of(partition.topic(), field)),
                       unit);
-              if (!former.equals(unit)) {
+              boolean isWiderScale =
+                  row.numbers().contains(field)
+                      && scale(former) >= 0
+                      && scale(unit) > scale(former);
+              if (!former.equals(unit) && !isWiderScale) {
                 String remedy =
                     keyFields.contains(field)
                         ? "write a snapshot to another collection with the sink's collection.name.format"

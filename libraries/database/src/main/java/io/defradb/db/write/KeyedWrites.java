@@ -114,7 +114,7 @@ record KeyedWrites(
         .ifPresent(
             deleted ->
                 new Referrers(target.catalog(), finder.documents(), writer)
-                    .move(collection, deleted.docId(), key.docId()));
+                    .move(collection, List.of(deleted.docId()), key.docId()));
   }
 
   /** Returns a new document's values by their stored names, with defaults and generated values. */

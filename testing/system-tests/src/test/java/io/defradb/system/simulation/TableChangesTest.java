@@ -234,11 +234,12 @@ class TableChangesTest {
   }
 
   @Test
-  void givenADecimalKey_whenItsScaleChanges_thenTheRowIsNotDuplicated() {
+  void givenADecimalKey_whenItsScaleChanges_thenAGreaterOneMatchesAndASmallerOneIsRejected() {
     table.columns("id", Decimal.schema(1), "name").insert(new BigDecimal("1.5"), "a");
     table.columns("id", Decimal.schema(2), "name").update(new BigDecimal("1.50"), "b");
-    assertThat(run(table)).singleElement().asString().contains("scale 2", "collection.name.format");
-    assertThat(rows("id name")).containsExactly("1.5 a");
+    table.columns("id", Decimal.schema(0), "name").update(new BigDecimal("2"), "rounded");
+    assertThat(run(table)).singleElement().asString().contains("scale 1", "collection.name.format");
+    assertThat(rows("id name")).containsExactly("1.5 b");
   }
 
   @Test
@@ -248,14 +249,14 @@ class TableChangesTest {
 
     assertThat(run(table))
         .hasSize(2)
-        .allSatisfy(message -> assertThat(message).contains("scale", "collection.name.format"));
+        .allSatisfy(message -> assertThat(message).contains("scale", "@decimal"));
     assertThat(rows("id name")).containsExactly("1.5 a", "1.500 a text key", "20 b");
   }
 
   @Test
-  void givenAKeyWhoseScaleDebeziumDeclares_whenItChanges_thenNewRowsAreRejectedToo() {
+  void givenAKeyWhoseScaleDebeziumDeclares_whenItChanges_thenOnlyASmallerOneIsRejected() {
     table.columns("id", STRING_SCHEMA).insert("0.5");
-    for (int scale = 1; scale <= 2; scale++) {
+    for (int scale : new int[] {2, 3, 1}) {
       Schema numeric =
           SchemaBuilder.string()
               .parameter("__debezium.source.column.type", "NUMERIC")
@@ -265,7 +266,7 @@ class TableChangesTest {
     }
 
     assertThat(run(table)).singleElement().asString().contains("scale 2", "collection.name.format");
-    assertThat(rows("id")).containsExactly("0.5", "1.5");
+    assertThat(rows("id")).containsExactly("0.5", "1.50");
   }
 
   @Test
