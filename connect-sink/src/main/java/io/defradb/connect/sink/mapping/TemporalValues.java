@@ -2,15 +2,15 @@ package io.defradb.connect.sink.mapping;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.defradb.document.DateTimes;
 import io.defradb.document.FieldKind;
+import io.defradb.error.DefraException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.Date;
 import java.util.Map;
@@ -80,8 +80,8 @@ final class TemporalValues {
   /** Returns a timestamp in UTC, the only format for keys. */
   static String utc(String text) {
     try {
-      return dateTime(OffsetDateTime.parse(text).toInstant());
-    } catch (DateTimeParseException e) {
+      return dateTime(DateTimes.instant(text));
+    } catch (DefraException e) {
       throw new UnmappableRecordException("a string is not a DateTime", Map.of("Value", text));
     }
   }

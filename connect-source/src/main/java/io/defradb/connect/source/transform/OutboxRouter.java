@@ -1,6 +1,9 @@
 package io.defradb.connect.source.transform;
 
 import io.defradb.connect.settings.Version;
+import io.defradb.document.DateTimes;
+import io.defradb.error.DefraException;
+import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.Arrays;
@@ -178,12 +181,19 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     if (time instanceof Number millis) {
       return millis.longValue();
     }
+    return time instanceof Date date ? date.getTime() : instant(time.toString()).toEpochMilli();
+  }
+
+  /** Parses ISO 8601, or RFC 3339 with an offset above the 18 hours that Java's parser accepts. */
+  private Instant instant(String text) {
     try {
-      return time instanceof Date date
-          ? date.getTime()
-          : OffsetDateTime.parse(time.toString()).toInstant().toEpochMilli();
-    } catch (DateTimeParseException e) {
-      throw new DataException("the field " + settings.timestamp() + " contains no time", e);
+      return OffsetDateTime.parse(text).toInstant();
+    } catch (DateTimeParseException notIso) {
+      try {
+        return DateTimes.instant(text);
+      } catch (DefraException e) {
+        throw new DataException("the field " + settings.timestamp() + " contains no time", notIso);
+      }
     }
   }
 

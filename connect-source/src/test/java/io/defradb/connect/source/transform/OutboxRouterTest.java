@@ -134,6 +134,15 @@ class OutboxRouterTest {
   }
 
   @Test
+  void givenATimeWhoseOffsetExceeds18Hours_whenRouted_thenItIsTheTimestamp() {
+    Map<String, Object> row = Map.of("aggregatetype", "order", "at", "1970-01-01T23:00:01+23:00");
+    Map<String, Object> event = Map.of("op", "c", "source", Map.of(), "after", row);
+
+    assertThat(apply(Map.of("table.field.event.timestamp", "at"), event).timestamp())
+        .isEqualTo(1000);
+  }
+
+  @Test
   void givenJsonWithoutASchema_whenRouted_thenItIsTheSame() {
     Map<String, Object> row = new HashMap<>();
     row.put("aggregatetype", "order");
