@@ -11,12 +11,17 @@ import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The Kafka Connect {@code SinkTask} that writes the records of its assigned partitions to a
  * DefraDB node. It only opens, fills and closes its {@link StartedSink}. One thread calls it.
  */
 public final class DefraSinkTask extends SinkTask {
+  private static final Logger LOG = LoggerFactory.getLogger(DefraSinkTask.class);
+  private static final String ISOLATION = "consumer.override.isolation.level";
+
   private @Nullable StartedSink started;
 
   @Override
@@ -27,6 +32,14 @@ public final class DefraSinkTask extends SinkTask {
   @Override
   public void start(Map<String, String> given) {
     started = StartedSink.start(SinkSettings.of(given), context, reporter(given));
+    if (!given.getOrDefault(ISOLATION, "").strip().equalsIgnoreCase("read_committed")) {
+      LOG.warn(
+          "This task writes the records of aborted Kafka transactions{}: set {}=read_committed",
+          given.containsKey(ISOLATION)
+              ? ""
+              : ", unless its worker has consumer.isolation.level=read_committed",
+          ISOLATION);
+    }
   }
 
   @Override

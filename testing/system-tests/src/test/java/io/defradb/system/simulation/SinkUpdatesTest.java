@@ -2,7 +2,11 @@ package io.defradb.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.defradb.connect.sink.DefraSinkConnector;
+import io.defradb.connect.sink.DefraSinkTask;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -10,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** Which fields a sink writes to a real node, and under which names. */
 class SinkUpdatesTest extends SharedNode {
@@ -79,6 +84,27 @@ class SinkUpdatesTest extends SharedNode {
     add(KEY, "{'town':'Oslo','v':" + later + "}");
     assertThat(run(settings)).isEmpty();
     assertThat(request("{ $T { town } }")).isEqualTo("[{'town':'Oslo'}]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', 1", "read_uncommitted, 1", "read_committed, 0"})
+  void givenAnIsolationLevel_whenItDeliversAbortedRecords_thenTheTaskWarns(
+      String level, int count) {
+    declare("town: String");
+    add(KEY, "{'town':'Bonn'}");
+    var log = new ListAppender<ILoggingEvent>();
+    var logger = (Logger) LoggerFactory.getLogger(DefraSinkTask.class);
+    log.start();
+    logger.addAppender(log);
+    try {
+      run(level.isEmpty() ? "insert.mode=upsert" : "consumer.override.isolation.level=" + level);
+    } finally {
+      logger.detachAppender(log);
+    }
+
+    assertThat(log.list)
+        .hasSize(count)
+        .allMatch(line -> line.getFormattedMessage().contains("aborted Kafka transactions"));
   }
 
   @Test
