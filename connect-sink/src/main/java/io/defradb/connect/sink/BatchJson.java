@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes a batch as the body of a request to the node's ingest route. Thread-safe. */
 final class BatchJson {
+  /** Precedes the feed's ID in the digest of a position, see {@link RestoredCounters}. */
+  static final String COUNTED_IN = " counted in ";
+
   private final ObjectMapper json = new ObjectMapper();
   private final SinkSettings settings;
   private final boolean isComplete;
@@ -49,8 +52,8 @@ final class BatchJson {
       out.writeEndObject();
       out.writeBooleanField("adopt", batch.isAdopted());
       out.writeArrayFieldStart("operations");
-      boolean isIdempotent =
-          feed != null || settings.forTopic(batch.partition().topic()).areIncrementsIdempotent();
+      SinkSettings own = settings.forTopic(batch.partition().topic());
+      boolean isIdempotent = feed != null || own.areIncrementsIdempotent();
       for (PendingRecord pendingRecord : batch.records()) {
         Operation operation = pendingRecord.operation();
         if (operation != null) {
@@ -66,7 +69,10 @@ final class BatchJson {
       }
       out.writeEndArray();
       out.writeNumberField("upTo", batch.upTo());
-      out.writeStringField("digest", batch.digest());
+      boolean isCounting =
+          !isIdempotent && !own.incrementFields().isEmpty() && !batch.feedId().isEmpty();
+      out.writeStringField(
+          "digest", isCounting ? batch.digest() + COUNTED_IN + batch.feedId() : batch.digest());
       out.writeStringField("feedId", batch.feedId());
       out.writeNumberField("after", batch.after());
       if (feed != null) {

@@ -13,7 +13,6 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -149,23 +148,38 @@ final class HttpIngestClient implements IngestClient {
   }
 
   @Override
-  public Set<String> restoredFrom() throws InterruptedException {
-    Set<String> feedIds = new HashSet<>();
+  public Map<String, Long> restoredFrom() throws InterruptedException {
+    Map<String, Long> feeds = new HashMap<>();
     client
         .call("GET", "/changes/info", null)
         .path("restoredFrom")
-        .fieldNames()
-        .forEachRemaining(feedIds::add);
-    return feedIds;
+        .properties()
+        .forEach(feed -> feeds.put(feed.getKey(), feed.getValue().asLong()));
+    return feeds;
+  }
+
+  @Override
+  public boolean mayHavePeers() throws InterruptedException {
+    try {
+      client.call("GET", "/p2p/info", null);
+      return true;
+    } catch (NodeRefusal refusal) {
+      if (isPassing(refusal)) {
+        throw refusal;
+      }
+      return !refusal.text().startsWith("p2p network is disabled"); // or the sink may not know
+    }
   }
 
   static StoredPosition position(JsonNode position) {
+    String[] notes = position.path("digest").asText().split(BatchJson.COUNTED_IN, 2);
     return new StoredPosition(
         new TopicPartition(position.path("topic").asText(), position.path("partition").asInt()),
         position.path("clusterId").asText(),
         position.path("topicId").asText(),
         position.path("offset").asLong(),
-        position.path("digest").asText());
+        notes[0],
+        notes.length > 1 ? notes[1] : "");
   }
 
   @Override

@@ -214,6 +214,16 @@ final class HubIngestClient implements IngestClient {
   }
 
   @Override
+  public Map<String, Long> restoredFrom() throws InterruptedException {
+    return client(current).restoredFrom();
+  }
+
+  @Override
+  public boolean isFeedOfHub(String feed) {
+    return hubs.all().stream().anyMatch(hub -> hub.feedId().equals(feed));
+  }
+
+  @Override
   public Map<String, List<StoredPosition>> positionsBySink() throws InterruptedException {
     return client(current).positionsBySink();
   }

@@ -38,6 +38,7 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   private final Map<String, Optional<String>> targets = new HashMap<>();
   private long refusals;
   private String feedId = "";
+  private @Nullable Map<String, Long> restoredFrom;
 
   /**
    * @param nanoTime clock such as {@link System#nanoTime}
@@ -206,7 +207,18 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   }
 
   @Override
-  public String feedId() {
+  public boolean hasChange(String feed, long seq) {
+    if (feed.equals(feedId) || route.isFeedOfHub(feed)) {
+      return true;
+    }
+    if (restoredFrom == null) {
+      restoredFrom = call(route::restoredFrom);
+    }
+    return seq <= restoredFrom.getOrDefault(feed, -1L);
+  }
+
+  /** Returns the ID of the node's feed; empty if it is unknown. */
+  String feedId() {
     return feedId;
   }
 
@@ -216,6 +228,7 @@ final class NodeCollectionCatalog implements CollectionCatalog {
    */
   void feedId(String current) {
     feedId = current;
+    restoredFrom = null;
     shapes.clear();
     refreshedAt.clear();
     targets.clear();

@@ -37,18 +37,7 @@ final class RestoreWatch {
   }
 
   void opened(TopicPartition partition, String feedId) {
-    String before = feedIds.put(partition, feedId);
-    SinkSettings own = settings.forTopic(partition.topic());
-    if (!settings.node().hasHubs()
-        && !own.incrementFields().isEmpty()
-        && !own.areIncrementsIdempotent()
-        && (before == null ? !restoredFrom().isEmpty() : !before.equals(feedId))) {
-      LOG.warn(
-          "The node was restored, or has a new feed. Increments of {} that it has lost count twice"
-              + " if a peer sends them back too. crdt.increment.idempotent=true prevents this for"
-              + " later records",
-          partition);
-    }
+    feedIds.put(partition, feedId);
   }
 
   void closed(Collection<TopicPartition> partitions) {
@@ -79,7 +68,7 @@ final class RestoreWatch {
     Set<TopicPartition> changed = new HashSet<>(feedIds.keySet());
     changed.removeIf(partition -> now.feedId().equals(feedIds.get(partition)));
     if (!changed.isEmpty()) {
-      Set<String> origins = route.restoredFrom();
+      Set<String> origins = route.restoredFrom().keySet();
       changed.removeIf(
           partition ->
               !origins.contains(feedIds.get(partition))
@@ -101,7 +90,7 @@ final class RestoreWatch {
 
   private Set<String> restoredFrom() {
     try {
-      return route.restoredFrom();
+      return route.restoredFrom().keySet();
     } catch (DefraException e) {
       throw StartedSink.unreachable(e);
     } catch (InterruptedException e) {

@@ -62,6 +62,7 @@ final class StartedSink implements AutoCloseable {
   private final Map<TopicPartition, AssignedPartition> assigned = new LinkedHashMap<>();
   private final DuplicateIncrementGuard counted;
   private final RestoreWatch restores;
+  private final RestoredCounters restoredCounters;
   private final RedeliveryFilter failed = new RedeliveryFilter();
   private long waits;
 
@@ -93,6 +94,7 @@ final class StartedSink implements AutoCloseable {
     this.identities = new TopicIdentities(settings.adminClient());
     this.positions = new StoredPositions(settings, route, identities);
     this.restores = new RestoreWatch(settings, route);
+    this.restoredCounters = new RestoredCounters(settings, route);
     this.counted = new DuplicateIncrementGuard(settings, route);
     // The client is created last, because it starts threads that would leak if anything else
     // failed.
@@ -138,6 +140,7 @@ final class StartedSink implements AutoCloseable {
         known.replaceAll(restores::resumed);
       }
       counted.open(known);
+      restoredCounters.check(known);
       for (AssignedPartition partition : waiting) {
         open(partition, known.get(partition.id()));
       }
@@ -203,6 +206,7 @@ final class StartedSink implements AutoCloseable {
     assigned.keySet().removeAll(partitions);
     counted.close(partitions);
     restores.closed(partitions);
+    restoredCounters.close(partitions);
     failed.close(partitions);
   }
 
@@ -325,6 +329,7 @@ final class StartedSink implements AutoCloseable {
    */
   private void reopen(TopicPartition partition, long stored) {
     requireNonNull(assigned.get(partition)).reopen(stored);
+    restoredCounters.nodeChanged(partition, stored);
   }
 
   /**

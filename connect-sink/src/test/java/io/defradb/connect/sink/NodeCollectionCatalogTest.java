@@ -59,6 +59,17 @@ class NodeCollectionCatalogTest {
   }
 
   @Test
+  void givenARestoredNode_thenTheChangesOfItsFormerFeedAreItsOwnUpToTheBackup() {
+    var collections = new NodeCollectionCatalog(node, () -> 0);
+    collections.feedId("current");
+
+    assertThat(collections.hasChange("current", 99)).isTrue();
+    assertThat(collections.hasChange("former", 7)).isTrue();
+    assertThat(collections.hasChange("former", 8)).isFalse();
+    assertThat(collections.hasChange("other", 0)).isFalse();
+  }
+
+  @Test
   void givenANodeThatWasPurged_whenItsPositionsAreKnownAgain_thenTheCollectionIsMadeOnceMore() {
     var collections = new NodeCollectionCatalog(node, () -> 0);
     RecordMapper task = task(GROWING, collections);
@@ -261,6 +272,11 @@ class NodeCollectionCatalogTest {
     @Override
     public List<PeerProgress> peers() {
       return List.of();
+    }
+
+    @Override
+    public Map<String, Long> restoredFrom() {
+      return Map.of("former", 7L);
     }
 
     @Override

@@ -48,8 +48,8 @@ record Change(
   /** The operation of a change event, and the description of its source. */
   record Envelope(String op, RecordFields source) {}
 
-  /** A node's feed and its collection. */
-  record Origin(String feedId, String collection) {}
+  /** A node's feed, its collection, and the change's sequence number there. */
+  record Origin(String feedId, String collection, long seq) {}
 
   /**
    * Returns the same change with renamed fields. Fields before the change are only renamed for a
@@ -78,7 +78,10 @@ record Change(
     return envelope != null
             && envelope.source().value("feedId") instanceof String feedId
             && envelope.source().value("collection") instanceof String collection
-        ? new Origin(feedId, collection)
+        ? new Origin(
+            feedId,
+            collection,
+            envelope.source().value("seq") instanceof Number seq ? seq.longValue() : Long.MAX_VALUE)
         : null;
   }
 

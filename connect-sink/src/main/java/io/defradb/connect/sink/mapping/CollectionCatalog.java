@@ -39,8 +39,8 @@ public interface CollectionCatalog {
   CollectionSchema addRelation(String collection, String relation, String target);
 
   /**
-   * Returns the ID of the node's feed, empty if unknown. The node already has the changes of events
-   * from this feed.
+   * Returns whether a change is the node's own: one of its feed, of a hub that it replicates with,
+   * or of the backup from which it was restored.
    */
-  String feedId();
+  boolean hasChange(String feedId, long seq);
 }

@@ -69,6 +69,15 @@ final class MappingWarnings {
         settings.isDeleteEnabled() ? "a delete keeps their history" : "delete.enabled is false");
   }
 
+  /** Warns that records return to the collection whose events they are derived from. */
+  void derived(String topic, String collection) {
+    once(
+        "Records in {} are derived from events of {}, and are written back to it. Each write causes"
+            + " another event: set origin.exclude.list=ingest in the source to prevent a loop",
+        topic,
+        collection);
+  }
+
   /** Warns of a delete without a version. A tombstone shares the version of its delete event. */
   private void checkDelete(String topic, ParsedRecord parsed, Row.Version version) {
     Change change = parsed.change();

@@ -34,7 +34,6 @@ public final class RecordMapper {
 
   private final SinkSettings settings;
   private final Renaming renaming;
-  private final CollectionCatalog collectionCatalog;
   private final CollectionNames names;
   private final FieldValues fieldValues;
   private final KeyReader keys;
@@ -46,11 +45,11 @@ public final class RecordMapper {
   private final RecordVersions versions;
   private final Set<MetadataEvent> loggedKinds = EnumSet.noneOf(MetadataEvent.class);
   private final MappingWarnings warnings;
+  private final OwnRecords ownRecords;
 
   public RecordMapper(SinkSettings settings, CollectionCatalog collectionCatalog) {
     this.settings = settings;
     this.renaming = new Renaming(settings);
-    this.collectionCatalog = collectionCatalog;
     this.names = new CollectionNames(settings);
     this.fieldValues = new FieldValues(settings);
     this.keys = new KeyReader(settings, fieldValues);
@@ -61,13 +60,14 @@ public final class RecordMapper {
     this.versions = new RecordVersions(settings, fieldValues);
     this.rows = new RowReader(settings, keys, selection, versions, links);
     this.warnings = new MappingWarnings(settings);
+    this.ownRecords = new OwnRecords(collectionCatalog, names, warnings);
   }
 
   /**
    * Converts a record. Returns empty if there is nothing to do: for a delete while deletes are
-   * disabled; for a {@link MetadataEvent}; for an event from the target collection itself, which
-   * ends replication loops; and for a tombstone without a collection or document, which only events
-   * identify.
+   * disabled; for a {@link MetadataEvent} or the marker of a snapshot; for an event from the target
+   * collection itself, which ends replication loops; and for a tombstone without a collection or
+   * document, which only events identify.
    *
    * @throws UnmappableRecordException for the dead letter queue
    * @throws ConnectException if the node does not respond correctly, or the settings would count
@@ -91,6 +91,9 @@ public final class RecordMapper {
   }
 
   private Optional<Operation> operation(SinkRecord record) {
+    if (SourceHeaders.isSnapshotMarker(record) || ownRecords.isOwnByHeader(record)) {
+      return Optional.empty();
+    }
     Change received = Change.of(record);
     if (received == null || isIgnoredMetadata(record, received)) {
       return Optional.empty();
@@ -113,7 +116,7 @@ public final class RecordMapper {
     if (target == null
         || record.value() == null && settings.keyMode() == KeyMode.RECORD_VALUE
         || change.isDelete() && !settings.isDeleteEnabled()
-        || isOwnEvent(change, target.collection())) {
+        || ownRecords.isOwnByEnvelope(change, target.collection())) {
       return Optional.empty();
     }
     String collection = target.collection();
@@ -159,6 +162,7 @@ public final class RecordMapper {
             foreignKeys,
             shape -> operation(parsed, values, foreignKeys, shape));
     requireCountedOnce(record, operation);
+    ownRecords.warnIfDerived(record, collection);
     warnings.log(parsed, operation, claims(record));
     return Optional.of(operation);
   }
@@ -381,13 +385,6 @@ public final class RecordMapper {
                     Map.of("Field", name));
               }
             });
-  }
-
-  private boolean isOwnEvent(Change change, String collection) {
-    Change.Origin origin = change.origin();
-    return origin != null
-        && origin.collection().equals(collection)
-        && origin.feedId().equals(collectionCatalog.feedId());
   }
 
   private String writeOperation(

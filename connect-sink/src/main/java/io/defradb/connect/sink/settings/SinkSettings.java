@@ -34,6 +34,7 @@ import org.apache.kafka.common.config.AbstractConfig;
  * @param areTypesDeclared whether fields get the logical types of their columns
  * @param incrementFields counter fields whose values are amounts to add
  * @param areIncrementsIdempotent whether a record's increments are the same commit on every node
+ * @param acceptedRestore the feed of a restored node in which lost increments may be added again
  * @param encryptedFields fields to encrypt in new documents; {@code isEncrypting}: all of them
  * @param isReducing whether to merge writes of one document within a batch
  * @param peersWaitedFor number of peers that must store a batch before its offsets are committed
@@ -66,6 +67,7 @@ public record SinkSettings(
     boolean areTypesDeclared,
     Set<String> incrementFields,
     boolean areIncrementsIdempotent,
+    String acceptedRestore,
     boolean isEncrypting,
     Set<String> encryptedFields,
     int batchSizeMax,
@@ -180,6 +182,7 @@ public record SinkSettings(
         config.getBoolean(SchemaConfigKeys.LOGICAL_TYPES),
         Set.copyOf(config.getList(DocumentConfigKeys.INCREMENT_FIELDS)),
         config.getBoolean(DocumentConfigKeys.INCREMENT_IDEMPOTENT),
+        config.getString(WriteConfigKeys.ACCEPTED_RESTORE),
         config.getBoolean(DocumentConfigKeys.ENCRYPT),
         Set.copyOf(config.getList(DocumentConfigKeys.ENCRYPT_FIELDS)),
         config.getInt(WriteConfigKeys.BATCH_SIZE),

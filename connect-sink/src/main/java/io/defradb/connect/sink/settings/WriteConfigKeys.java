@@ -22,6 +22,7 @@ final class WriteConfigKeys {
   static final String RETRY_DELAY = "flush.retry.delay.ms";
   static final String NODE_CHANGE = "defradb.node.change.mode";
   static final String POSITION_ADOPT = "defradb.position.adopt";
+  static final String ACCEPTED_RESTORE = "crdt.increment.accepted.restore";
   private static final String GROUP = "Writes";
   private static final Pattern REPLICATED = Pattern.compile("replicated\\(([1-9][0-9]?)\\)");
 
@@ -116,6 +117,17 @@ final class WriteConfigKeys {
         7,
         Width.SHORT,
         "Wait for");
+    def.define(
+        ACCEPTED_RESTORE,
+        Type.STRING,
+        "",
+        Importance.LOW,
+        "The ID of a restored node's feed, from the error of the stopped task. The sink then adds"
+            + " the increments again that this restore has lost. It still stops after a later one.",
+        GROUP,
+        8,
+        Width.MEDIUM,
+        "Accepted restore");
   }
 
   private static void checkWait(String name, String value) {

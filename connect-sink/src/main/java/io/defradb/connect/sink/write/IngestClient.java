@@ -14,9 +14,25 @@ import org.jspecify.annotations.Nullable;
  */
 public interface IngestClient extends AutoCloseable {
 
-  /** A position stored by the node: the largest offset, and the data sent with it. */
+  /**
+   * A position stored by the node: the largest offset, and the data sent with it.
+   *
+   * @param countedIn the feed in which the position was stored, if its sink added increments that
+   *     are not idempotent; empty otherwise
+   */
   record StoredPosition(
-      TopicPartition partition, String clusterId, String topicId, long offset, String digest) {}
+      TopicPartition partition,
+      String clusterId,
+      String topicId,
+      long offset,
+      String digest,
+      String countedIn) {
+    /** Creates a position without increments that could count twice. */
+    public StoredPosition(
+        TopicPartition partition, String clusterId, String topicId, long offset, String digest) {
+      this(partition, clusterId, topicId, offset, digest, "");
+    }
+  }
 
   /** The node's result for one operation. */
   record OperationResult(long offset, String status, String docId) {
@@ -69,9 +85,19 @@ public interface IngestClient extends AutoCloseable {
 
   Positions positions(String sink) throws InterruptedException;
 
-  /** Returns the IDs of the feeds of which the node is a restored backup. */
-  default Set<String> restoredFrom() throws InterruptedException {
-    return Set.of();
+  /** Returns the feeds of which the node is a restored backup, with the last number that it has. */
+  default Map<String, Long> restoredFrom() throws InterruptedException {
+    return Map.of();
+  }
+
+  /** Returns whether a feed belongs to one of the sink's hubs. */
+  default boolean isFeedOfHub(String feedId) {
+    return false;
+  }
+
+  /** Returns false if the node is known to have no network. */
+  default boolean mayHavePeers() throws InterruptedException {
+    return true;
   }
 
   /** Returns the positions at which the task begins to write some partitions. */

@@ -542,6 +542,30 @@ class RecordMapperTest {
         .isPresent();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "begin, primary.key.mode, docid",
+    "end, primary.key.mode, record_key",
+    "begin, primary.key.mode, kafka",
+    "end, collection.name.format, ${source.table}"
+  })
+  void givenTheMarkerOfASnapshot_whenMapped_thenItAsksForNothing(
+      String marker, String setting, String value) {
+    SinkRecord tombstone =
+        record(Map.of("docID", "bae-00000000-0000-5000-8000-000000000000"), null);
+    tombstone.headers().addString("defradb.snapshot." + marker, "{}");
+
+    assertThat(mapper(Map.of("delete.enabled", "true", setting, value)).map(tombstone)).isEmpty();
+  }
+
+  @Test
+  void givenATimeWhoseOffsetExceeds18Hours_whenItIsAKey_thenItIsInUtc() {
+    SinkRecord record = record(Map.of("at", "2026-01-02T00:00:00+23:00"), Map.of("note", "a"));
+
+    assertThat(mapper(Map.of()).map(record).orElseThrow().key())
+        .hasToString("{\"at\":\"2026-01-01T01:00:00Z\"}");
+  }
+
   private static Map<String, Object> event(String feedId, String collection) {
     Map<String, Object> event =
         new HashMap<>(
@@ -742,8 +766,8 @@ class RecordMapperTest {
     }
 
     @Override
-    public String feedId() {
-      return "feed1";
+    public boolean hasChange(String feedId, long seq) {
+      return feedId.equals("feed1");
     }
   }
 

@@ -1,6 +1,7 @@
 package io.defradb.connect.source.record;
 
 import io.defradb.client.Change;
+import io.defradb.connect.origin.RecordOrigin;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
@@ -127,7 +128,7 @@ public final class EventMapper {
     Change<Struct> entry = change.last();
     EventSchemas types = schemas.of(entry.schemaVersionId());
     Struct row = CommitRows.row(types.commit(), feedId, change, time(entry).toEpochMilli());
-    records.add(record(sourcePartition, types, entry, null, after, types.commit(), row));
+    records.add(record(sourcePartition, feedId, types, entry, null, after, types.commit(), row));
   }
 
   /**
@@ -197,7 +198,7 @@ public final class EventMapper {
       Schema schema = isDelete ? null : types.row();
       records.add(
           claimed(
-              record(sourcePartition, types, entry, keyed, after, schema, fitted.after()),
+              record(sourcePartition, feedId, types, entry, keyed, after, schema, fitted.after()),
               fitted,
               images));
       return;
@@ -213,6 +214,7 @@ public final class EventMapper {
     SourceRecord event =
         record(
             sourcePartition,
+            feedId,
             types,
             entry,
             keyed,
@@ -232,7 +234,7 @@ public final class EventMapper {
     }
     records.add(claimed(event, fitted, images));
     if (isFollowed) {
-      records.add(record(sourcePartition, types, entry, keyed, after, null, null));
+      records.add(record(sourcePartition, feedId, types, entry, keyed, after, null, null));
     }
   }
 
@@ -258,9 +260,10 @@ public final class EventMapper {
                       snapshot.equals(STREAMED) ? transaction(types, feedId, change) : null);
         };
     if (value != null) {
-      records.add(record(sourcePartition, types, entry, null, reached, value.schema(), value));
+      records.add(
+          record(sourcePartition, feedId, types, entry, null, reached, value.schema(), value));
     }
-    records.add(record(sourcePartition, types, entry, null, after, null, null));
+    records.add(record(sourcePartition, feedId, types, entry, null, after, null, null));
   }
 
   private static Struct transaction(EventSchemas types, String feedId, DocumentChange change) {
@@ -332,6 +335,7 @@ public final class EventMapper {
   /** {@code keyed} is the row with the fields of the key, if the key is not the DocID. */
   private SourceRecord record(
       SourcePartition sourcePartition,
+      String feedId,
       EventSchemas types,
       Change<?> entry,
       @Nullable Struct keyed,
@@ -348,13 +352,22 @@ public final class EventMapper {
     if (entry.isErased()) {
       headers.addBoolean(ERASED, true);
     }
+    if (value == null) {
+      headers.addString("defradb.feedId", feedId); // Compaction can leave only the tombstone.
+    }
     sender.addTo(headers, offset);
+    Struct key = types.key(entry.docId(), keyed);
+    boolean isFeedInValue = value != null && settings.format() != OutputFormat.DOCUMENT;
+    String digest = isFeedInValue ? "" : OriginHeader.digest(key, value);
+    headers.addString(
+        RecordOrigin.HEADER,
+        new RecordOrigin(entry.collection(), feedId, entry.seq(), types.topic(), digest).text());
     return new EventRecord(
         partition(sourcePartition),
         offset.toMap(),
         types.topic(),
         31 * entry.docId().hashCode() + Long.hashCode(entry.seq()),
-        types.key(entry.docId(), keyed),
+        key,
         schema,
         value,
         headers);

@@ -4,6 +4,7 @@ import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.record.EventMapper;
 import io.defradb.connect.source.record.SnapshotMarkers;
+import io.defradb.connect.source.record.OriginHeader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -23,6 +24,7 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.transforms.Transformation;
 import org.jspecify.annotations.Nullable;
 
@@ -238,6 +240,9 @@ public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
     var more = new ConnectHeaders(record.headers());
     for (AddedMember member : headers) {
       more.add(member.name(), member.of(envelope), null);
+    }
+    if (record instanceof SourceRecord) { // In a sink, an application may have changed the event.
+      OriginHeader.update(more, record.key(), value);
     }
     return record.newRecord(
         topic(record, envelope),

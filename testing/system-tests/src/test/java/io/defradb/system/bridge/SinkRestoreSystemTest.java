@@ -4,18 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.connect.sink.DefraSinkConnector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A sink that continues while its node is restored from a backup. */
+/**
+ * Sinks that add increments while their node, which may have peers, gets an older copy of its data.
+ */
 @Tag("slow")
 class SinkRestoreSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
@@ -27,35 +31,45 @@ class SinkRestoreSystemTest {
   private final Map<String, Visit> expected = new TreeMap<>();
 
   @Test
-  void
-      givenAnOlderCopyOfANodeRestored_whenTheNextRecordComes_thenNothingIsMissingAndNothingDoubled()
-          throws Exception {
+  @Proves(of = DefraSinkConnector.class, value = "crdt.increment.accepted.restore")
+  void givenAnOlderCopyOfANodeRestored_whenTheNextRecordComes_thenOnlyASinkThatAcceptsItContinues()
+      throws Exception {
     TestCluster testCluster = TestCluster.open();
     try (Topic topic = Topic.create(testCluster, TestCluster.fresh("visits"), 2);
-        ExtraNode node = ExtraNode.start(testCluster, Map.of())) {
-      node.client()
-          .addSchema("type Visit { id: String name: String visits: Int @crdt(type: pncounter) }");
-      testCluster.addSink(
-          topic.name(),
-          "Visit",
-          Map.of("defradb.url", node.url(), "crdt.increment.fields", "visits"));
+        ExtraNode node = ExtraNode.startPeer(testCluster)) {
+      String fields = " { id: String name: String visits: Int @crdt(type: pncounter) } ";
+      node.client().addSchema("type Visit" + fields + "type Guarded" + fields);
+      String feedId = node.client().changesInfo().path("feedId").asText();
+      Map<String, String> counting =
+          Map.of("defradb.url", node.url(), "crdt.increment.fields", "visits");
+      Map<String, String> accepting = new HashMap<>(counting);
+      accepting.put("crdt.increment.accepted.restore", feedId);
+      testCluster.addSink(topic.name(), "Visit", accepting);
+      String guarded = testCluster.addSink(topic.name(), "Guarded", counting);
       write(topic, "before the copy", 100);
-      awaitExpected(node);
+      awaitExpected(node, "Visit", "Guarded");
 
       node.stop();
       Path copy = node.folder.resolveSibling("copy");
       copy(node.folder, copy);
       node.start();
       write(topic, "forgotten", 100);
-      awaitExpected(node);
+      awaitExpected(node, "Visit", "Guarded");
 
       node.stop();
       Files.move(node.folder, node.folder.resolveSibling("lost"));
       Files.move(copy, node.folder);
       node.start();
-      assertThat(documents(node)).as("it has forgotten some").isNotEqualTo(expected);
+      assertThat(documents(node, "Visit")).as("it has forgotten some").isNotEqualTo(expected);
       write(topic, "after the copy was put back", 1); // of one partition; the other one must follow
-      awaitExpected(node);
+      awaitExpected(node, "Visit");
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          testCluster.connect.call("GET", "/connectors/" + guarded + "/status", ""))
+                      .contains("FAILED", "crdt.increment.accepted.restore=" + feedId));
     }
   }
 
@@ -69,13 +83,19 @@ class SinkRestoreSystemTest {
     topic.flush();
   }
 
-  private void awaitExpected(ExtraNode node) {
-    await().atMost(PATIENCE).untilAsserted(() -> assertThat(documents(node)).isEqualTo(expected));
+  private void awaitExpected(ExtraNode node, String... collections) {
+    for (String collection : collections) {
+      await()
+          .atMost(PATIENCE)
+          .untilAsserted(() -> assertThat(documents(node, collection)).isEqualTo(expected));
+    }
   }
 
-  private static Map<String, Visit> documents(ExtraNode node) throws InterruptedException {
+  private static Map<String, Visit> documents(ExtraNode node, String collection)
+      throws InterruptedException {
     Map<String, Visit> documents = new TreeMap<>();
-    JsonNode rows = node.client().graphql("{ Visit { id name visits } }", Map.of()).path("Visit");
+    String query = "{ " + collection + " { id name visits } }";
+    JsonNode rows = node.client().graphql(query, Map.of()).path(collection);
     for (JsonNode row : rows) {
       var visit = new Visit(row.path("visits").asLong(), row.path("name").asText());
       assertThat(documents.put(row.path("id").asText(), visit)).as("one document a key").isNull();

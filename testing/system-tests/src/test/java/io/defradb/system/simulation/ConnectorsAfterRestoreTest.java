@@ -1,6 +1,7 @@
 package io.defradb.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
@@ -138,6 +139,40 @@ class ConnectorsAfterRestoreTest {
         repeatUntil(() -> digest(node).equals(digest(peer)));
         assertThat(visits(node)).containsExactly("3", "2").isEqualTo(visits(peer));
         assertThat(deadLetters).isEmpty();
+      } finally {
+        sink.stop();
+      }
+    }
+  }
+
+  @Test
+  void givenANodeThatMayHavePeers_whenRestored_thenTheSinkStopsUntilAnOperatorDecides()
+      throws Exception {
+    try (var node = new RestartingNode(folder.resolve("node"), true)) {
+      node.sendRequest(
+          client ->
+              client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
+      Map<String, String> settings = new HashMap<>(sinkSettings(node));
+      var sink = new SinkMember(topic, settings, deadLetters, new Random(1));
+      try {
+        sink.assign(Set.of(0));
+        visit(sink, "a");
+        node.backup("create", folder.resolve("target"));
+        visit(sink, "a");
+        node.restore(folder.resolve("target"));
+        String feedId = node.sendRequest(client -> client.changesInfo()).path("feedId").asText();
+        String remedy = "crdt.increment.accepted.restore=" + feedId;
+
+        assertThatThrownBy(() -> visit(sink, "a")).hasMessageContaining(remedy);
+        settings.put("crdt.increment.idempotent", "true"); // too late for the lost increment
+        sink.kill(Set.of(0));
+        assertThatThrownBy(sink::turn).hasMessageContaining(remedy);
+        assertThat(visits(node)).containsExactly("1");
+
+        settings.put("crdt.increment.accepted.restore", feedId);
+        sink.kill(Set.of(0));
+        visit(sink, "a");
+        assertThat(visits(node)).containsExactly("4");
       } finally {
         sink.stop();
       }
