@@ -124,7 +124,8 @@ final class MappingWarnings {
       if (isKey && ColumnUnits.isUndeclaredFraction(field.getValue())) {
         once(
             "In {}, the key field {} may be a decimal. If its scale changes, a snapshot duplicates"
-                + " its documents, and relations with another scale miss them: set column.propagate.source.type for the column in Debezium",
+                + " its documents, and relations with another scale miss them: set"
+                + " column.propagate.source.type for the column in Debezium",
             topic,
             name);
       } else if (isRespelled(field.getValue(), operation.document().path(name))) {

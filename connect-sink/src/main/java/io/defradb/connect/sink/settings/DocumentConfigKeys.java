@@ -274,7 +274,8 @@ public final class DocumentConfigKeys {
         "",
         Importance.LOW,
         "An Int or DateTime field that every writer increases. A record with a smaller value neither"
-            + " overwrites newer values, nor deletes a newer document, nor brings a deleted one back.",
+            + " overwrites newer values, nor deletes a newer document, nor brings a deleted"
+            + " one back.",
         GROUP,
         20,
         Width.MEDIUM,
