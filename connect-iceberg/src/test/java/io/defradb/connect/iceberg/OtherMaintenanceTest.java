@@ -52,6 +52,23 @@ class OtherMaintenanceTest extends LakeFixture {
   }
 
   @Test
+  void givenErasedAndDeletedDocuments_whenOrphansAreRemoved_thenOldEventsRestoreNothing()
+      throws Exception {
+    Object deleted = topic.put("d", "Dan", 1).value();
+    topic.delete("d");
+    topic.erase("a");
+    lake.write(topic);
+    maintain();
+    maintain();
+    topic.send("d", deleted);
+    topic.put("a", "secret", 2);
+
+    lake.write(topic);
+
+    assertThat(lake.users()).containsExactly("b Bob 2", "c Cid 1");
+  }
+
+  @Test
   void givenARollbackToAnotherProgramsSnapshot_whenItsParentHasExpired_thenTheTaskFails()
       throws Exception {
     engine.compact();

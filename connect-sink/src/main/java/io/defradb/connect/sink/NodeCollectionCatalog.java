@@ -207,7 +207,8 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   }
 
   @Override
-  public boolean hasChange(String feed, long seq) {
+  public boolean hasChange(String published, long seq) {
+    String feed = published.split("-", 2)[0]; // A source appends a number after a copy-back.
     if (feed.equals(feedId) || route.isFeedOfHub(feed)) {
       return true;
     }

@@ -13,6 +13,8 @@ import java.util.Map;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.io.CloseableIterable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Selects the changes of a batch that are newer than the table's state of their documents. A source
@@ -20,6 +22,8 @@ import org.apache.iceberg.io.CloseableIterable;
  * more of them. Rows and deletes are read only if the position cannot rule out a newer state.
  */
 final class EventOrder {
+  private static final Logger LOG = LoggerFactory.getLogger(EventOrder.class);
+
   private final TableVersion version;
   private final ParquetFiles files;
   private final KeySearch search;
@@ -47,6 +51,7 @@ final class EventOrder {
   Map<String, Change.Write> latest(List<Change.Write> writes) throws IOException {
     Map<String, List<State>> stored = read(writes.stream().filter(this::mayBeOlder).toList());
     Map<String, Change.Write> latest = new LinkedHashMap<>();
+    boolean isCountedAgain = false;
     for (Change.Write write : writes) {
       Change.Write other = latest.get(write.docId());
       List<State> states =
@@ -55,7 +60,16 @@ final class EventOrder {
               : List.of(new State(other.feed(), other.seq()));
       if (states.stream().noneMatch(state -> isOlder(write, state))) {
         latest.put(write.docId(), write);
+        isCountedAgain |=
+            states.stream().anyMatch(it -> it.feed.equals(write.feed()) && it.seq > write.seq());
       }
+    }
+    if (isCountedAgain) {
+      LOG.warn(
+          "A snapshot for the table {} has lower sequence numbers than its rows, so its node was"
+              + " copied back. The table may keep lost documents and ignore new changes of them."
+              + " Stop the node, run defradb renew-feed, and take a new snapshot",
+          version.table().name());
     }
     return latest;
   }

@@ -118,6 +118,9 @@ final class ForeignFiles {
 
   private boolean hasErased(Set<String> docIds) throws IOException {
     Position.Erased list = Objects.requireNonNull(version.position().erased());
+    if (list.location().isEmpty()) {
+      return true; // Another program has deleted the list.
+    }
     try (CloseableIterable<String> erased = new ParquetFiles(version).docIds(list.location())) {
       for (String docId : erased) {
         if (docIds.contains(docId)) {

@@ -45,6 +45,9 @@ final class Maintenance {
     lists.register(version);
     var orphans = new OrphanRemoval(commits, options.ownsFolder());
     if (HistoryPurge.isDue(version)) {
+      if (commits.retry(DocumentLists::forgetMissing)) {
+        return true;
+      }
       HistoryPurge.run(commits, orphans);
       counters.purges().incrementAndGet();
       return true;
