@@ -33,10 +33,14 @@ import org.jspecify.annotations.Nullable;
 public final class Broker implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration READ_WAIT = Duration.ofSeconds(2);
+  private static final Duration BACKOFF_MIN = Duration.ofSeconds(30);
+  private static final Duration BACKOFF_MAX = Duration.ofMinutes(30);
   private static final Duration POLL = Duration.ofMillis(50);
 
   private final Map<String, Object> settings;
   private @Nullable Admin admin;
+  private Duration backoff = BACKOFF_MIN;
+  private long failingUntilNanos = System.nanoTime();
   private @Nullable KafkaConsumer<byte[], byte[]> consumer;
 
   public Broker(Map<String, Object> settings) {
@@ -48,7 +52,9 @@ public final class Broker implements AutoCloseable {
   }
 
   String topicId(String topic) {
-    return describe(topic).topicId().toString();
+    String id = describe(topic).topicId().toString();
+    backoff = BACKOFF_MIN;
+    return id;
   }
 
   /** Returns the milliseconds for which a topic keeps tombstones; empty if it is not compacted. */
@@ -65,27 +71,27 @@ public final class Broker implements AutoCloseable {
         : OptionalLong.empty();
   }
 
-  /** Returns the first offset that retention has left in a partition. */
-  long beginning(TopicPartition partition) {
-    return get(admin()
-            .listOffsets(Map.of(partition, OffsetSpec.earliest()))
-            .partitionResult(partition))
-        .offset();
+  /** Returns whether requests that can wait should wait, because a request has failed recently. */
+  boolean isFailing() {
+    return failingUntilNanos - System.nanoTime() > 0;
+  }
+
+  /** Begins or doubles the time in which {@link #isFailing} holds. */
+  void noteFailure() {
+    backoff = backoff.compareTo(BACKOFF_MAX) < 0 ? backoff.multipliedBy(2) : backoff;
+    failingUntilNanos = System.nanoTime() + backoff.toNanos();
   }
 
   public TopicEnds endsOf(String topic) {
     return new TopicEnds() {
       @Override
       public Map<Integer, Long> ends() {
-        Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-        describe(topic)
-            .partitions()
-            .forEach(
-                it -> request.put(new TopicPartition(topic, it.partition()), OffsetSpec.latest()));
-        Map<Integer, Long> ends = new HashMap<>();
-        get(admin().listOffsets(request).all())
-            .forEach((partition, end) -> ends.put(partition.partition(), end.offset()));
-        return ends;
+        return offsets(topic, OffsetSpec.latest());
+      }
+
+      @Override
+      public Map<Integer, Long> beginnings() {
+        return offsets(topic, OffsetSpec.earliest());
       }
 
       @Override
@@ -93,6 +99,17 @@ public final class Broker implements AutoCloseable {
         return read(new TopicPartition(topic, partition), from, to);
       }
     };
+  }
+
+  private Map<Integer, Long> offsets(String topic, OffsetSpec which) {
+    Map<TopicPartition, OffsetSpec> request = new HashMap<>();
+    describe(topic)
+        .partitions()
+        .forEach(it -> request.put(new TopicPartition(topic, it.partition()), which));
+    Map<Integer, Long> offsets = new HashMap<>();
+    get(admin().listOffsets(request).all())
+        .forEach((partition, found) -> offsets.put(partition.partition(), found.offset()));
+    return offsets;
   }
 
   /** Reads until the first record. An open transaction blocks the read, and counts as a record. */

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -29,7 +28,6 @@ final class LossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(LossCheck.class);
   private static final Duration INTERVAL = Duration.ofMinutes(1);
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
-  private static final Duration BACKOFF_MAX = Duration.ofHours(1);
   private static final String REMEDY =
       ". To keep the table, set iceberg.fail-on-data-loss=false until it has caught up. Then remove"
           + " that setting and delete the source's offsets, so that a new snapshot brings the"
@@ -46,8 +44,8 @@ final class LossCheck {
   private OptionalLong tombstoneMillis = OptionalLong.empty();
   private boolean mayReadSettings = true;
   private long dueNanos = System.nanoTime();
-  private Duration backoff = INTERVAL;
   private long storedMillis;
+  private boolean followsLoss;
 
   LossCheck(
       String topic,
@@ -121,6 +119,7 @@ final class LossCheck {
   boolean check(SinkRecord record) {
     int partition = record.originalKafkaPartition();
     long expected = batch.next(partition);
+    followsLoss = expected == 0 && record.originalKafkaOffset() > 0 && mayBeTrimmed(partition);
     if (expected == 0 || !batch.readMillis().containsKey(partition)) {
       // The compaction that starts a tombstone's time also removes the document's earlier records.
       batch.markRead(partition, System.currentTimeMillis());
@@ -137,6 +136,18 @@ final class LossCheck {
     return true;
   }
 
+  /** Returns false if the broker says that a partition still has its first offset. */
+  private boolean mayBeTrimmed(int partition) {
+    if (!beginnings.containsKey(partition) && broker.hasAddress() && !broker.isFailing()) {
+      try {
+        beginnings.putAll(broker.endsOf(topic).beginnings());
+      } catch (KafkaException e) {
+        broker.noteFailure();
+      }
+    }
+    return beginnings.getOrDefault(partition, 1L) > 0;
+  }
+
   private boolean checkGap(int partition, long expected, long offset) {
     if (isLossFatal && !broker.hasAddress()) {
       throw new ConnectException(
@@ -144,16 +155,14 @@ final class LossCheck {
                   + " whether records are lost. Set iceberg.kafka.bootstrap.servers")
               .formatted(name, topic, partition, offset, expected));
     }
-    if (!beginnings.containsKey(partition) && !queries.attempt(() -> queryBeginning(partition))) {
+    if (!beginnings.containsKey(partition) && !queries.attempt(this::queryBeginnings)) {
+      followsLoss = true;
       return !isLossFatal;
     }
-    long beginning = Objects.requireNonNull(beginnings.get(partition));
     long read = Objects.requireNonNull(batch.readMillis().get(partition));
     long now = System.currentTimeMillis();
-    if (beginning > expected + 1) {
-      reportLoss(
-          "The table %s has %s-%d up to offset %d, but the topic has deleted the records before %d"
-              .formatted(name, topic, partition, expected, beginning));
+    if (checkBeginning(partition)) {
+      followsLoss = true;
     } else if (now - read > tombstoneMillis.orElse(Long.MAX_VALUE)) {
       reportLoss(
           ("The table %s has %s-%d as of %s, and compaction has removed later records. The topic"
@@ -166,12 +175,30 @@ final class LossCheck {
     return true;
   }
 
-  private boolean queryBeginning(int partition) {
-    if (dueNanos - System.nanoTime() <= 0 || !backoff.equals(INTERVAL)) {
+  private boolean queryBeginnings() {
+    if (dueNanos - System.nanoTime() <= 0) {
       querySettings();
     }
-    beginnings.put(partition, broker.beginning(new TopicPartition(topic, partition)));
+    beginnings.putAll(broker.endsOf(topic).beginnings());
     return true;
+  }
+
+  /** Returns whether retention has deleted unread records of a partition, and reports that. */
+  private boolean checkBeginning(int partition) {
+    long expected = batch.next(partition);
+    long beginning = beginnings.getOrDefault(partition, 0L);
+    boolean isLost = expected > 0 && beginning > expected + 1;
+    if (isLost) {
+      reportLoss(
+          "The table %s has %s-%d up to offset %d, but the topic has deleted the records before %d"
+              .formatted(name, topic, partition, expected, beginning));
+    }
+    return isLost;
+  }
+
+  /** Returns whether records before the last checked one may be missing from the table. */
+  boolean followsLoss() {
+    return followsLoss;
   }
 
   /**
@@ -179,7 +206,7 @@ final class LossCheck {
    * that a later gap raises no false alarm.
    */
   void watch() {
-    if (dueNanos - System.nanoTime() > 0 || batch.starts().isEmpty()) {
+    if (dueNanos - System.nanoTime() > 0 || batch.starts().isEmpty() || broker.isFailing()) {
       return;
     }
     try {
@@ -188,11 +215,14 @@ final class LossCheck {
       }
       requireSameTopic(broker.topicId(topic));
       querySettings();
+      if (isLossFatal) { // The next record of an idle partition may never come.
+        beginnings.putAll(broker.endsOf(topic).beginnings());
+        batch.starts().keySet().forEach(this::checkBeginning);
+      }
       Duration quarter = Duration.ofMillis(tombstoneMillis.orElse(Long.MAX_VALUE) / 4);
       if (tombstoneMillis.isPresent()) {
         noteIdlePartitions(quarter);
       }
-      backoff = INTERVAL;
       dueNanos = System.nanoTime() + min(INTERVAL, max(INTERVAL_MIN, quarter)).toNanos();
     } catch (ConnectException e) {
       throw e;
@@ -203,8 +233,7 @@ final class LossCheck {
           topic,
           name,
           e.getMessage());
-      dueNanos = System.nanoTime() + backoff.toNanos();
-      backoff = min(BACKOFF_MAX, backoff.multipliedBy(2));
+      broker.noteFailure();
     }
   }
 

@@ -113,27 +113,38 @@ final class TopicSink {
     if (!losses.check(record)) {
       return false;
     }
+    Change change = null;
     try {
-      Change change = ChangeEvents.parse(record);
+      change = ChangeEvents.parse(record);
       if (change != null) {
-        if (!table.isPreparedFor(change)
-            && !writes.attempt(
-                () -> {
-                  table.prepareFor(change);
-                  return true;
-                })) {
+        if (!prepareFor(change)) {
           return false;
         }
         table.check(change);
         batch.add(change);
+        if (losses.followsLoss()) {
+          batch.noteSkipped(change);
+        }
       }
       metrics.countRecord();
     } catch (RejectedRecordException e) {
       deadLetters.report(record, e);
+      if (change != null) {
+        batch.noteSkipped(change);
+      }
     }
     batch.advance(record.originalKafkaPartition(), record.originalKafkaOffset() + 1);
     noteChange();
     return true;
+  }
+
+  private boolean prepareFor(Change change) {
+    return table.isPreparedFor(change)
+        || writes.attempt(
+            () -> {
+              table.prepareFor(change);
+              return true;
+            });
   }
 
   private void noteChange() {

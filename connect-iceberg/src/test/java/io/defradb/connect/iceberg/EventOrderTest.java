@@ -59,6 +59,27 @@ class EventOrderTest extends LakeFixture {
   }
 
   @Test
+  void givenThePositionOfARelease_whenEventsAreRepeatedInTwoCommits_thenNoRowGoesBack()
+      throws Exception {
+    Object first = topic.put("a", "Ann", 1).value();
+    Object second = topic.put("a", "Ann", 2).value();
+    topic.put("a", "Ann", 3);
+    lake.write(topic);
+    String released =
+        """
+        {"topic":"shop.User","offsets":{"1":3},"feed":"first","feedMillis":3,"pastFeeds":[],\
+        "epoch":0,"erased":null,"purged":0}""";
+    lake.table().newAppend().set("defradb.position", released).commit();
+
+    for (Object repeated : List.of(first, second)) {
+      topic.send("a", repeated);
+      lake.write(topic);
+    }
+
+    assertThat(lake.users()).containsExactly("a Ann 3");
+  }
+
+  @Test
   void givenATombstoneThatIsReadBeforeItsTableExists_thenAnOlderEventAddsNoRow() throws Exception {
     topic.fixedPartition = 0;
     topic.put("a", "Ann", 1);

@@ -111,6 +111,22 @@ class NewFeedTest extends LakeFixture {
   }
 
   @Test
+  void givenRowsOfARestoredFeed_whenANewOneBegins_thenTheyCountAsFormerRows() throws Exception {
+    topic.put("a", "Ann", 1);
+    lake.write(topic);
+    beginFeed("restored");
+    topic.put("a", "Ann", 2).headers().addBoolean("defradb.partial", true);
+    lake.write(topic);
+    beginFeed("third");
+    topic.put("b", "Bob", 1);
+
+    assertThatThrownBy(() -> lake.write(topic)).hasMessageContaining("add third");
+    lake.settings.put(REPLACING, "third");
+    lake.write(topic);
+    assertThat(lake.users()).containsExactly("b Bob 1");
+  }
+
+  @Test
   void givenOnlyDeletedRowsOfAFormerFeed_whenANewOneBegins_thenTheTaskContinues() throws Exception {
     topic.put("a", "Ann", 1);
     lake.write(topic);

@@ -10,7 +10,11 @@ import io.defradb.connect.iceberg.table.CurrentStateTable;
 import io.defradb.connect.iceberg.table.KeyCache;
 import io.defradb.connect.iceberg.table.TableCounters;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,8 +60,11 @@ class SweepTest extends LakeFixture {
             new TableCounters());
     var batch = new Batch();
     for (int partition : partitions) {
-      batch.open(partition, 0);
-      topic.partitions.get(partition).forEach(record -> batch.add(ChangeEvents.parse(record)));
+      long next = table.progress().offsets().getOrDefault(partition, 0L);
+      batch.open(partition, next);
+      topic.partitions.get(partition).stream()
+          .skip(next)
+          .forEach(record -> batch.add(ChangeEvents.parse(record)));
     }
     table.write(batch, () -> true);
     return table.sweep(topic.ends());
@@ -123,6 +130,40 @@ class SweepTest extends LakeFixture {
       throws Exception {
     lake.settings.put(name, value);
     readRest();
+    topic.endSnapshot(COMPLETE);
+
+    assertThat(write(0, 1)).isFalse();
+
+    assertThat(lake.users()).isEqualTo(ALL);
+  }
+
+  @Test
+  void givenThatRetentionHasDeletedUnreadRecords_thenAllRowsStay() throws Exception {
+    write(0, 1);
+    topic.fixedPartition = 0;
+    readRest();
+    topic.beginnings = Map.of(0, (long) topic.partitions.get(0).size());
+    topic.fixedPartition = 1;
+    topic.endSnapshot(COMPLETE);
+
+    assertThat(write(1)).isFalse();
+
+    assertThat(lake.users()).isEqualTo(ALL);
+  }
+
+  @Test
+  void givenADeadLetterOfTheSnapshot_whenItEndsUnderOtherSettings_thenAllRowsStay()
+      throws Exception {
+    Schema text = TestTopic.fields().field("age", Schema.OPTIONAL_STRING_SCHEMA).build();
+    lake.deadLetters = new ArrayList<>();
+    topic
+        .put("b", new Struct(text).put("age", "old"))
+        .headers()
+        .addBoolean("defradb.partial", true);
+    lake.write(topic);
+    assertThat(lake.deadLetters).hasSize(1);
+    topic.seq = 3;
+    read("c", "Cid", 3);
     topic.endSnapshot(COMPLETE);
 
     assertThat(write(0, 1)).isFalse();

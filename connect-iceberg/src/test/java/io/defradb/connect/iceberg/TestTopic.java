@@ -35,6 +35,9 @@ final class TestTopic {
   long seq;
   long millis;
 
+  /** The offsets before which retention has deleted the records of partitions. */
+  Map<Integer, Long> beginnings = Map.of();
+
   /** The partition of all further records, as after a change of the topic; -1 = by their keys. */
   int fixedPartition = -1;
 
@@ -81,6 +84,11 @@ final class TestTopic {
         return IntStream.range(0, partitions.size())
             .boxed()
             .collect(Collectors.toMap(it -> it, it -> (long) partitions.get(it).size()));
+      }
+
+      @Override
+      public Map<Integer, Long> beginnings() {
+        return beginnings;
       }
 
       @Override

@@ -1,6 +1,7 @@
 package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.iceberg.event.Change;
+import io.defradb.connect.iceberg.event.SnapshotCoverage;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
@@ -120,6 +121,19 @@ public final class Batch {
     }
     changes.put(key, change);
     bytes += bytes(change);
+  }
+
+  /**
+   * Records that the table may lack this event or earlier ones, so their snapshot sweeps nothing.
+   */
+  public void noteSkipped(Change change) {
+    if (change instanceof Change.Write write && write.hasFeed()) {
+      spans.merge(write.feed(), FeedSpan.of(write).skipped(), FeedSpan::plus);
+    } else if (change instanceof Change.SnapshotEnd end) {
+      SnapshotCoverage ended = end.coverage();
+      var span = new FeedSpan(ended.millis(), ended.millis(), ended.seq(), ended.seq(), Map.of());
+      spans.merge(ended.feed(), span, FeedSpan::plus);
+    }
   }
 
   /** Returns whether there is nothing to commit. */

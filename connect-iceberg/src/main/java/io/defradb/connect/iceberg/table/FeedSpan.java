@@ -9,16 +9,18 @@ import java.util.Map;
  *
  * @param firstMillis time at which the source made the earliest event
  * @param seq the greatest sequence number
+ * @param skippedSeq the greatest sequence number of an event that the table may lack; 0 = none
  * @param firstOffsets the offset of the first event in each partition that has one
  */
-record FeedSpan(long firstMillis, long lastMillis, long seq, Map<Integer, Long> firstOffsets) {
+record FeedSpan(
+    long firstMillis, long lastMillis, long seq, long skippedSeq, Map<Integer, Long> firstOffsets) {
   FeedSpan {
     firstOffsets = Map.copyOf(firstOffsets);
   }
 
   static FeedSpan of(Change.Write write) {
     return new FeedSpan(
-        write.millis(), write.millis(), write.seq(), Map.of(write.partition(), write.offset()));
+        write.millis(), write.millis(), write.seq(), 0, Map.of(write.partition(), write.offset()));
   }
 
   FeedSpan plus(FeedSpan other) {
@@ -32,11 +34,22 @@ record FeedSpan(long firstMillis, long lastMillis, long seq, Map<Integer, Long> 
         Math.min(firstMillis, other.firstMillis),
         Math.max(lastMillis, other.lastMillis),
         Math.max(seq, other.seq),
+        Math.max(skippedSeq, other.skippedSeq),
         offsets);
   }
 
   FeedSpan inNewTopic() {
-    return new FeedSpan(firstMillis, lastMillis, seq, Map.of());
+    return new FeedSpan(firstMillis, lastMillis, seq, skippedSeq, Map.of());
+  }
+
+  /** Returns this span with all its events counted as possibly skipped. */
+  FeedSpan skipped() {
+    return new FeedSpan(firstMillis, lastMillis, seq, seq, firstOffsets);
+  }
+
+  FeedSpan reaching(long greatestSeq) {
+    return new FeedSpan(
+        firstMillis, lastMillis, Math.max(seq, greatestSeq), skippedSeq, firstOffsets);
   }
 
   /**

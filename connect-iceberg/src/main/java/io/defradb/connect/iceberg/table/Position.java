@@ -7,8 +7,10 @@ import io.defradb.connect.iceberg.event.SnapshotCoverage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.iceberg.Snapshot;
@@ -159,6 +161,23 @@ record Position(
           next.feedMillis = latest;
           next.pastFeeds = past;
         });
+  }
+
+  /** Lets all spans reach a sequence number, because the table has rows from before them. */
+  Position withSpansReaching(long seq) {
+    return with(next -> next.spans.replaceAll((any, span) -> span.reaching(seq)));
+  }
+
+  /** Returns the current feed, and the partial feeds that have followed it, as after a restore. */
+  Set<String> feedWithSuccessors() {
+    Set<String> feeds = new HashSet<>();
+    if (!feed.isEmpty()) {
+      feeds.add(feed);
+      spans.keySet().stream()
+          .filter(id -> Objects.requireNonNull(spans.get(id)).firstMillis() >= feedSince)
+          .forEach(feeds::add);
+    }
+    return feeds;
   }
 
   Position withSweeps(List<SnapshotCoverage> pending) {

@@ -41,10 +41,7 @@ final class Sweep {
     ends.keySet().retainAll(position.sweeps());
     boolean isWaiting = false;
     for (SnapshotCoverage snapshot : position.sweeps()) {
-      String reason =
-          snapshot.complete()
-              ? options.sweeps().blockingReason()
-              : "the source may have omitted documents, or the collection evicts them";
+      String reason = blockingReason(position, snapshot, topic);
       if (!reason.isEmpty()) {
         commits.update(current -> without(current, snapshot));
         LOG.warn(
@@ -65,6 +62,24 @@ final class Sweep {
       }
     }
     return isWaiting;
+  }
+
+  private String blockingReason(Position position, SnapshotCoverage snapshot, TopicEnds topic) {
+    if (!snapshot.complete()) {
+      return "the source may have omitted documents, or the collection evicts them";
+    }
+    if (!options.sweeps().blockingReason().isEmpty()) {
+      return options.sweeps().blockingReason();
+    }
+    FeedSpan span = position.spans().get(snapshot.feed());
+    boolean isSkipped =
+        span != null && span.skippedSeq() > 0 && span.skippedSeq() >= snapshot.seq();
+    // One offset may be the marker of a transaction.
+    return isSkipped
+            || topic.beginnings().entrySet().stream()
+                .anyMatch(first -> first.getValue() > position.next(first.getKey()) + 1)
+        ? "the table may lack records of that snapshot"
+        : "";
   }
 
   private static boolean isRead(Position position, Map<Integer, Long> ends, TopicEnds topic) {

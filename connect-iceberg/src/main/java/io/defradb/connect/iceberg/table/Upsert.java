@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RowDelta;
@@ -101,6 +102,14 @@ final class Upsert {
       }
     }
     Position after = feedRule.advance(advanced, writes).withSweeps(sweeps);
+    if (before.spans().isEmpty()) { // An earlier release may have written the rows.
+      after =
+          after.withSpansReaching(
+              version.files().values().stream()
+                  .mapToLong(task -> files.greatestSeq(task.file()))
+                  .max()
+                  .orElse(0));
+    }
     List<Change.Write> accepted = accepted(version, after, writes);
     if (!erasing.isEmpty()) {
       if (eraseFromOneFile(version, erasing)) {
@@ -117,7 +126,8 @@ final class Upsert {
     newRows.write(version, latest.values()).forEach(delta::addRows);
     boolean isFeedReplaced = after.pastFeeds().contains(before.feed());
     for (FileScanTask task : version.files().values()) {
-      BitSet replaced = isFeedReplaced ? rowsOfFeed(files, task, before.feed()) : new BitSet();
+      BitSet replaced =
+          isFeedReplaced ? rowsOfFeeds(files, task, formerFeeds(before, after)) : new BitSet();
       search
           .in(files, task.file())
           .forEach(
@@ -161,12 +171,9 @@ final class Upsert {
   /** Returns the changes of the feeds that count. Throws if the operator must decide on a feed. */
   private List<Change.Write> accepted(
       TableVersion version, Position after, List<Change.Write> writes) throws IOException {
-    String former = version.position().feed();
-    if (!feedRule.isDecided(after)
-        && !former.isEmpty()
-        && !former.equals(after.feed())
-        && hasRowsOfFeed(version, former)) {
-      throw undecided(version, former, after.feed());
+    Set<String> former = formerFeeds(version.position(), after);
+    if (!feedRule.isDecided(after) && !former.isEmpty() && hasRowsOfFeeds(version, former)) {
+      throw undecided(version, String.join(" or ", former), after.feed());
     }
     List<Change.Write> accepted = new ArrayList<>();
     for (Change.Write write : writes) {
@@ -182,6 +189,16 @@ final class Upsert {
     return accepted;
   }
 
+  /** Returns the feeds that a new feed ends; empty if the feed stays. */
+  private static Set<String> formerFeeds(Position before, Position after) {
+    Set<String> feeds = new TreeSet<>();
+    if (!before.feed().equals(after.feed())) {
+      feeds.addAll(before.feedWithSuccessors());
+      feeds.remove(after.feed());
+    }
+    return feeds;
+  }
+
   private static UnusableTableException undecided(
       TableVersion version, String former, String next) {
     return version.unusable(
@@ -193,10 +210,11 @@ final class Upsert {
             .formatted(former, next));
   }
 
-  private static boolean hasRowsOfFeed(TableVersion version, String feed) throws IOException {
+  private static boolean hasRowsOfFeeds(TableVersion version, Set<String> feeds)
+      throws IOException {
     var files = new ParquetFiles(version);
     for (FileScanTask task : version.files().values()) {
-      BitSet rows = rowsOfFeed(files, task, feed);
+      BitSet rows = rowsOfFeeds(files, task, feeds);
       rows.andNot(files.deletedPositions(task));
       if (!rows.isEmpty()) {
         return true;
@@ -218,13 +236,13 @@ final class Upsert {
     return false;
   }
 
-  private static BitSet rowsOfFeed(ParquetFiles files, FileScanTask task, String feed)
+  private static BitSet rowsOfFeeds(ParquetFiles files, FileScanTask task, Set<String> feeds)
       throws IOException {
     var rows = new BitSet();
-    try (CloseableIterable<String> feeds = files.column(task.file(), Columns.FEED)) {
+    try (CloseableIterable<String> values = files.column(task.file(), Columns.FEED)) {
       int position = 0;
-      for (String value : feeds) {
-        rows.set(position++, value.equals(feed));
+      for (String value : values) {
+        rows.set(position++, feeds.contains(value));
       }
     }
     return rows;
