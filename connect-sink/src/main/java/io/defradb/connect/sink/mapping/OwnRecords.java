@@ -20,7 +20,8 @@ record OwnRecords(CollectionCatalog catalog, CollectionNames names, MappingWarni
    */
   boolean isOwnByHeader(SinkRecord record) {
     RecordOrigin origin = RecordOrigin.parse(SourceHeaders.text(record, RecordOrigin.HEADER));
-    if (origin == null || !catalog.hasChange(origin.feedId(), origin.seq())) {
+    if (origin == null
+        || !catalog.hasChange(origin.feedId(), SourceHeaders.asOf(record, origin.seq()))) {
       return false;
     }
     CollectionNames.Target target = names.of(record);
@@ -38,11 +39,11 @@ record OwnRecords(CollectionCatalog catalog, CollectionNames names, MappingWarni
   }
 
   /** Returns whether an envelope names the node's feed and the collection. */
-  boolean isOwnByEnvelope(Change change, String collection) {
+  boolean isOwnByEnvelope(SinkRecord record, Change change, String collection) {
     Change.Origin origin = change.origin();
     return origin != null
         && origin.collection().equals(collection)
-        && catalog.hasChange(origin.feedId(), origin.seq());
+        && catalog.hasChange(origin.feedId(), SourceHeaders.asOf(record, origin.seq()));
   }
 
   /** Warns of a record that is written although it is derived from an event of its collection. */
@@ -50,7 +51,7 @@ record OwnRecords(CollectionCatalog catalog, CollectionNames names, MappingWarni
     RecordOrigin origin = RecordOrigin.parse(SourceHeaders.text(record, RecordOrigin.HEADER));
     if (origin != null
         && origin.collection().equals(collection)
-        && catalog.hasChange(origin.feedId(), origin.seq())) {
+        && catalog.hasChange(origin.feedId(), SourceHeaders.asOf(record, origin.seq()))) {
       warnings.derived(record.originalTopic(), collection);
     }
   }

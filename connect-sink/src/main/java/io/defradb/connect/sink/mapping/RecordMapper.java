@@ -116,7 +116,7 @@ public final class RecordMapper {
     if (target == null
         || record.value() == null && settings.keyMode() == KeyMode.RECORD_VALUE
         || change.isDelete() && !settings.isDeleteEnabled()
-        || ownRecords.isOwnByEnvelope(change, target.collection())) {
+        || ownRecords.isOwnByEnvelope(record, change, target.collection())) {
       return Optional.empty();
     }
     String collection = target.collection();

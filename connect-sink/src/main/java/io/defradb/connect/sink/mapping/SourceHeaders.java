@@ -39,6 +39,20 @@ final class SourceHeaders {
             .toList();
   }
 
+  /**
+   * Returns the position in the source's feed as of which the record shows its document.
+   *
+   * @param seq the document's last change, which may be long before a snapshot or a grant
+   */
+  static long asOf(SinkRecord record, long seq) {
+    String position = text(record, "defradb.asOf");
+    try {
+      return position == null ? seq : Long.parseLong(position);
+    } catch (NumberFormatException malformed) {
+      return seq;
+    }
+  }
+
   /** Returns a header as a string; {@code null} if it is missing. */
   static @Nullable String text(SinkRecord record, String name) {
     Header header = record.headers().lastWithName(name);

@@ -767,7 +767,26 @@ class RecordMapperTest {
 
     @Override
     public boolean hasChange(String feedId, long seq) {
-      return feedId.equals("feed1");
+      return feedId.equals("feed1") || (feedId.equals("backup") && seq <= 7);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, false", "8, true"})
+  void givenASnapshotOfTheBackupsFeed_whenReadAfterTheBackup_thenItsOldRowsAreWritten(
+      long asOf, boolean isWritten) {
+    String collection = map(Map.of(), Map.of("id", "o1"), Map.of("amount", 1L)).collection();
+    Map<String, Object> source =
+        Map.of("connector", "defradb", "feedId", "backup", "seq", 3L, "collection", collection);
+    SinkRecord event =
+        record(
+            Map.of("id", "o1"), Map.of("op", "r", "source", source, "after", Map.of("amount", 1L)));
+    SinkRecord plain = record(Map.of("id", "o1"), Map.of("amount", 1L));
+    plain.headers().addString("defradb.origin", collection + "/backup/3/" + plain.topic() + "/");
+
+    for (SinkRecord record : List.of(event, plain)) {
+      record.headers().addLong("defradb.asOf", asOf);
+      assertThat(mapper(Map.of()).map(record).isPresent()).isEqualTo(isWritten);
     }
   }
 
