@@ -6,8 +6,10 @@ import io.defradb.connect.sink.write.IngestClient.StoredPosition;
 import io.defradb.connect.sink.write.KnownPosition;
 import io.defradb.error.DefraException;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
@@ -20,6 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RestoredCounters {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredCounters.class);
+  private static final int LISTED_MAX = 100;
 
   private final SinkSettings settings;
   private final IngestClient route;
@@ -67,7 +70,10 @@ final class RestoredCounters {
   private void checkCounting(Map<TopicPartition, KnownPosition> opened)
       throws InterruptedException {
     Map<TopicPartition, String> countedIn = new HashMap<>();
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    opened.forEach((partition, known) -> offsets.put(partition, known.offset()));
     for (StoredPosition position : route.positions(settings.sink()).stored()) {
+      offsets.put(position.partition(), position.offset());
       countedIn.put(position.partition(), position.countedIn());
     }
     boolean isRestored = !route.restoredFrom().isEmpty();
@@ -84,7 +90,7 @@ final class RestoredCounters {
       boolean hasLost = isBehind(partition, known, isRestored, mayBeFirstStart);
       // The position decides even if increments are idempotent now, because the lost ones were not.
       if (isOtherFeed(feedId, known) || (hasLost && !isRepeatable)) {
-        requireNoPeers(partition, known);
+        requireNoPeers(offsets, known.feedId());
       } else if (isRestored && feedId.isEmpty() && !isRepeatable) {
         LOG.warn(
             "The node was restored, and the position of {} does not show whether that was before or"
@@ -116,21 +122,35 @@ final class RestoredCounters {
         && (hasLostRecords || (mayBeFirstStart && !settings.isPositionAdopted()));
   }
 
-  private void requireNoPeers(TopicPartition partition, KnownPosition known)
+  /**
+   * Stops the task if the node may have peers. The error lists the partitions of all tasks, because
+   * the setting that it names releases them all.
+   *
+   * @param offsets the last offset that the node has of each partition
+   */
+  private void requireNoPeers(Map<TopicPartition, Long> offsets, String feedId)
       throws InterruptedException {
     if (route.mayHavePeers()) {
+      String next =
+          offsets.keySet().stream()
+              .filter(this::hasIncrements)
+              .sorted(
+                  Comparator.comparing(TopicPartition::topic)
+                      .thenComparingInt(TopicPartition::partition))
+              .limit(LISTED_MAX)
+              .map(partition -> partition + " at " + (offsets.getOrDefault(partition, -1L) + 1))
+              .collect(Collectors.joining(", "));
       throw new ConnectException(
-          "The node was restored, and has the records of "
-              + partition
-              + " before offset "
-              + (known.offset() + 1)
-              + ". If a peer sends the increments of later records back, applying these records"
-              + " again counts them twice. If the peers have these increments, stop this connector"
-              + " and set its offset to the first record that they lack. If no peer has them, set"
+          "The node was restored. If a peer sends the lost increments back, applying their records"
+              + " again counts them twice. The sink would continue "
+              + next
+              + "; GET /api/v0/ingest/positions lists all positions, and a partition without one"
+              + " begins again. First stop this connector, and set the offset of every partition"
+              + " whose increments the peers have to the first record that they lack. Only then set"
               + " crdt.increment.accepted.restore="
-              + known.feedId()
-              + " to apply the records again. crdt.increment.idempotent=true avoids this stop after"
-              + " later restores.");
+              + feedId
+              + ", which resumes all partitions. crdt.increment.idempotent=true avoids this stop"
+              + " after later restores.");
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -157,13 +158,21 @@ class ConnectorsAfterRestoreTest {
       try {
         sink.assign(Set.of(0));
         visit(sink, "a");
+        byte[] ofOtherTask =
+            """
+            {"position":{"sink":"sink","clusterId":"","topic":"visits","topicId":"","partition":1},
+             "operations":[],"upTo":6}
+            """
+                .getBytes(StandardCharsets.UTF_8);
+        node.sendRequest(client -> client.ingest(ofOtherTask));
         node.backup("create", folder.resolve("target"));
         visit(sink, "a");
         node.restore(folder.resolve("target"));
         String feedId = node.sendRequest(client -> client.changesInfo()).path("feedId").asText();
         String remedy = "crdt.increment.accepted.restore=" + feedId;
 
-        assertThatThrownBy(() -> visit(sink, "a")).hasMessageContaining(remedy);
+        assertThatThrownBy(() -> visit(sink, "a"))
+            .hasMessageContainingAll("visits-0 at 1, visits-1 at 7", "Only then set " + remedy);
         settings.put("crdt.increment.idempotent", "true"); // too late for the lost increment
         sink.kill(Set.of(0));
         assertThatThrownBy(sink::turn).hasMessageContaining(remedy);
