@@ -136,7 +136,7 @@ final class BatchJson {
     }
     boolean hasOnlyNumbers = key == null && !operation.isTruncate();
     if (!operation.row().equals(Row.UNKNOWN) && (isComplete || !hasOnlyNumbers)) {
-      write(out, nodes, operation.row());
+      writeRow(out, nodes, operation);
     }
     SinkSettings own = settings.forTopic(batch.partition().topic());
     if (own.isTruncateEnabled()) {
@@ -149,7 +149,9 @@ final class BatchJson {
     out.writeEndObject();
   }
 
-  private void write(JsonGenerator out, SerializerProvider nodes, Row row) throws IOException {
+  private void writeRow(JsonGenerator out, SerializerProvider nodes, Operation operation)
+      throws IOException {
+    Row row = operation.row();
     out.writeObjectFieldStart("row");
     writeIfAny(out, "keyFormat", row.keyFormat());
     writeIfAny(out, "owner", row.owner());
@@ -161,7 +163,13 @@ final class BatchJson {
     writeIfAny(out, "decimals", row.decimals());
     writeIfAny(out, "unchanged", row.unchanged());
     writeIfAny(out, "kept", row.kept());
-    writeIfAny(out, "version", row.version().field());
+    boolean isMarkWithoutVersion =
+        row.version().change().equals("delete")
+            && !operation.op().equals("delete")
+            && !operation.document().has(row.version().field());
+    if (isComplete || !isMarkWithoutVersion) { // An older node would reject the missing version.
+      writeIfAny(out, "version", row.version().field());
+    }
     if (isComplete) {
       writeIfAny(out, "numbers", row.numbers());
       writeIfAny(out, "change", row.version().change());

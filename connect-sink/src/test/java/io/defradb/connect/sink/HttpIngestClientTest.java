@@ -161,6 +161,9 @@ class HttpIngestClientTest {
     send(Map.of(), new Operation("delete", "T", null, key, none, none, none, row));
 
     assertThat(sent).contains("\"row\":{\"keyFormat\":\"id\",\"version\":\"v\"}");
+
+    send(Map.of(), new Operation("upsert", "T", null, key, none, none, none, row));
+    assertThat(sent).as("a mark without a version").contains("\"row\":{\"keyFormat\":\"id\"}");
   }
 
   /** Otherwise every record would become a dead letter, one after the other. */

@@ -84,7 +84,8 @@ final class MappingWarnings {
     if (!change.isDelete() && !change.isRewrittenDelete()) {
       return;
     }
-    boolean hasVersion = change.isDelete() ? version.former() != null : !version.field().isEmpty();
+    boolean hasVersion =
+        change.isDelete() ? version.former() != null : parsed.has(settings.versionField());
     if (hasVersion) {
       topicsWithDeleteEvents.add(topic);
     } else if (parsed.record().value() != null || !topicsWithDeleteEvents.contains(topic)) {

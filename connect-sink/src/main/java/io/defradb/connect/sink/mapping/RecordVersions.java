@@ -29,7 +29,7 @@ record RecordVersions(SinkSettings settings, FieldValues fieldValues) {
       return Version.NONE;
     }
     if (change.isRewrittenDelete()) {
-      return parsed.has(field) ? new Version(field, "delete", null) : Version.NONE;
+      return new Version(field, "delete", null);
     }
     RecordFields before = change.before();
     if (change.isDelete()) {

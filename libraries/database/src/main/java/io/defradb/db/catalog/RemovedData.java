@@ -36,6 +36,7 @@ public final class RemovedData {
         new Part(ColumnFamilies.LOCAL, local(Space.VIEW_ROW, prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.HISTORY_CUT, prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.FIELD_KEY, prefix)),
+        new Part(ColumnFamilies.LOCAL, local(Space.INGEST_SOURCE, prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.LATE_FIELD, prefix)));
   }
 

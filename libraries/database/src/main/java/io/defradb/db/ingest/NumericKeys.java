@@ -130,7 +130,12 @@ final class NumericKeys {
     if (!expected.isEmpty()) {
       referrers.move(collection.version(), expected, created);
     }
-    recordSpelling(collection, key, numbers);
+    Map<String, Integer> scales = scales(key, numbers);
+    if (scales.size() == 1 && scales.values().iterator().next() <= SCALE_MAX) {
+      entries.remove(entry(collection, key, numbers)); // Every search tries this spelling.
+    } else {
+      recordSpelling(collection, key, numbers);
+    }
   }
 
   private Set<Map<String, Value>> otherSpellings(

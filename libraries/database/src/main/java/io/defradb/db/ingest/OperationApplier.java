@@ -123,10 +123,10 @@ final class OperationApplier {
     SourceRow row = operation.row();
     tables.requireOwner(collection, row);
     if (!target.isByIndex()) { // the index finds a document whatever key it was created with
-      tables.requireKeyFormat(collection, row);
+      tables.requireKeyFormat(collection, row, operation.offset());
     }
     Map<String, Value> key = collection.parseKey(target.key());
-    tables.requireUnits(collection, row, key.keySet());
+    tables.requireUnits(collection, row, key.keySet(), operation.offset());
     Optional<StoredDocument> replaced =
         operation.kind() == Kind.DELETE
             ? Optional.empty()
@@ -136,17 +136,22 @@ final class OperationApplier {
     if (operation.kind() == Kind.DELETE || operation.kind() == Kind.UPDATE) {
       writer.requireNotEvicted(collection.version(), found.docId());
     }
-    var guard = new VersionGuard(entries, partition, collection, operation, key);
+    VersionGuard guard = guard(collection, operation, key);
     if (operation.kind() != Kind.DELETE) {
       return write(operation, collection, key, match, replaced, guard);
     }
-    if (!guard.admitDelete(found.live())) {
+    if (!guard.admitDelete(found)) {
       return new Outcome(operation.offset(), Status.OUTDATED, found.docId());
     }
     if (found.live() != null) {
       keyChanges.recordDelete(collection, key, row.keyChange(), found.docId());
     }
     return delete(operation, collection, found);
+  }
+
+  private VersionGuard guard(
+      IngestCollection collection, IngestOperation operation, Map<String, Value> key) {
+    return new VersionGuard(entries, transaction.markers(), partition, collection, operation, key);
   }
 
   /**
@@ -202,7 +207,8 @@ final class OperationApplier {
     }
     dropped.forEach(name -> document.putIfAbsent(name, Value.NULL));
     // The document of a new key has the values of another row, so none of them are kept.
-    if (!guard.limitUpdate(found.live(), document, isNewKey ? Set.of() : row.limits().kept())) {
+    Set<String> kept = isNewKey ? Set.of() : row.limits().kept();
+    if (!guard.limitUpdate(found.live(), document, kept, isNewKey)) {
       return new Outcome(operation.offset(), Status.OUTDATED, found.docId());
     }
     if (!hasSharedIncrements(operation, collection)) {
@@ -281,9 +287,7 @@ final class OperationApplier {
     Map<String, Value> key = collection.parseKey(change.formerKey());
     Match match = numericKeys.find(collection, key, operation.row().numbers(), isByIndex);
     Found found = match.found();
-    boolean isAdmitted =
-        new VersionGuard(entries, partition, collection, operation, key)
-            .admitKeyChange(found.live(), operation);
+    boolean isAdmitted = guard(collection, operation, key).admitKeyChange(found, operation);
     if (found.live() == null) {
       writer.requireNotEvicted(collection.version(), found.docId());
       return finder.predecessor(collection, match.key(), found);

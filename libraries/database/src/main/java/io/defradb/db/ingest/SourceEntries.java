@@ -21,7 +21,7 @@ final class SourceEntries {
 
   /** The key of a stored entry. */
   record Entry(int collection, char type, List<String> names) {
-    private byte[] bytes() {
+    byte[] bytes() {
       byte[] rest = (type + String.join(SEPARATOR, names)).getBytes(StandardCharsets.UTF_8);
       return ByteBuffer.allocate(Integer.BYTES + rest.length).putInt(collection).put(rest).array();
     }

@@ -7,6 +7,7 @@ import io.defradb.db.DocumentReader;
 import io.defradb.db.ingest.SourceEntries.Entry;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -84,10 +86,11 @@ final class SourceTables {
   }
 
   /** Rejects a key of another format, which would give each existing row a second document. */
-  void requireKeyFormat(IngestCollection collection, SourceRow row) {
+  void requireKeyFormat(IngestCollection collection, SourceRow row, long offset) {
     Entry entry = entries.entry(collection, 'k', List.of(partition.topic()));
-    String format = bind(collection, entry, row.keyFormat());
-    if (!format.equals(row.keyFormat()) && !hasWiderScales(format, row)) {
+    String format =
+        widen(collection, entry, row.keyFormat(), offset, former -> hasWiderScales(former, row));
+    if (!format.equals(row.keyFormat())) {
       throw new DefraException(
               ErrorCode.INVALID_ARGUMENT,
               "the fields of the key have changed, so existing documents would be duplicated: give a"
@@ -157,20 +160,18 @@ final class SourceTables {
   }
 
   /** Rejects a value in another unit or scale than the values that its field already has. */
-  void requireUnits(IngestCollection collection, SourceRow row, Set<String> keyFields) {
+  void requireUnits(
+      IngestCollection collection, SourceRow row, Set<String> keyFields, long offset) {
     row.units()
         .forEach(
             (field, unit) -> {
+              Entry entry = entries.entry(collection, 'u', List.of(partition.topic(), field));
+              Predicate<String> isWider = other -> scale(other) >= 0 && scale(unit) > scale(other);
               String former =
-                  bind(
-                      collection,
-                      entries.entry(collection, 'u', List.of(partition.topic(), field)),
-                      unit);
-              boolean isWiderScale =
                   row.numbers().contains(field)
-                      && scale(former) >= 0
-                      && scale(unit) > scale(former);
-              if (!former.equals(unit) && !isWiderScale) {
+                      ? widen(collection, entry, unit, offset, isWider)
+                      : bind(collection, entry, unit);
+              if (!former.equals(unit)) {
                 String remedy =
                     keyFields.contains(field)
                         ? "write a snapshot to another collection with the sink's collection.name.format"
@@ -197,6 +198,46 @@ final class SourceTables {
       return stored;
     }
     entries.write(entry, given);
+    return given;
+  }
+
+  /**
+   * Binds an entry as {@link #bind} does, but also accepts a text with greater scales, which then
+   * holds for the later records of the partition. Other partitions may still have earlier records,
+   * and the entry itself keeps the first scales, because documents are spelled with them.
+   *
+   * @param isWider tests whether the given text has only greater scales than a former one
+   */
+  private String widen(
+      IngestCollection collection,
+      Entry entry,
+      String given,
+      long offset,
+      Predicate<String> isWider) {
+    String former = bind(collection, entry, given);
+    if (given.isEmpty()) {
+      return former;
+    }
+    List<String> names =
+        new ArrayList<>(List.of(partition.sink(), Integer.toString(partition.partition())));
+    names.addAll(entry.names());
+    Entry widest = entries.entry(collection, 'x', names);
+    String[] stored = entries.read(widest).split(SEPARATOR, 2);
+    boolean isWidened = stored.length == 2;
+    if (isWidened && stored[1].equals(given) && isWider.test(former)) {
+      return given;
+    }
+    if (isWidened && isEmpty(collection)) {
+      entries.remove(widest);
+    } else if (isWidened && offset < Long.parseLong(stored[0])) { // The record is read again.
+      return isWider.test(former) ? given : former;
+    } else if (isWidened) {
+      former = stored[1];
+    }
+    if (former.equals(given) || !isWider.test(former)) {
+      return former;
+    }
+    entries.write(widest, offset + SEPARATOR + given);
     return given;
   }
 

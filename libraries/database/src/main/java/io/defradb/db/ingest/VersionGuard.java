@@ -1,8 +1,10 @@
 package io.defradb.db.ingest;
 
 import io.defradb.db.StoredDocument;
+import io.defradb.db.identity.KeyFinder.Found;
 import io.defradb.db.ingest.SourceEntries.Entry;
 import io.defradb.db.ingest.UpdateLimits.Change;
+import io.defradb.db.marker.Markers;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class VersionGuard {
   private final SourceEntries entries;
+  private final Markers markers;
   private final SourcePartition partition;
   private final IngestCollection collection;
   private final SourceRow row;
@@ -36,11 +39,13 @@ final class VersionGuard {
 
   VersionGuard(
       SourceEntries entries,
+      Markers markers,
       SourcePartition partition,
       IngestCollection collection,
       IngestOperation operation,
       Map<String, Value> key) {
     this.entries = entries;
+    this.markers = markers;
     this.partition = partition;
     this.collection = collection;
     this.row = operation.row();
@@ -52,16 +57,21 @@ final class VersionGuard {
 
   /** Throws INVALID_ARGUMENT unless the values have a version that can be compared. */
   void requireVersion(Map<String, Value> values) {
-    if (!field.name().isEmpty()) {
+    if (!field.name().isEmpty() && !isMarkWithoutVersion(values)) {
       field.require(values);
     }
+  }
+
+  /** Returns whether the record marks its document as deleted, whatever version that has. */
+  private boolean isMarkWithoutVersion(Map<String, Value> values) {
+    return change == Change.DELETE && !values.containsKey(field.name());
   }
 
   /**
    * Returns false if the document is newer than a delete, or than the delete that a tombstone
    * follows. Otherwise records the delete.
    */
-  boolean admitDelete(@Nullable StoredDocument live) {
+  boolean admitDelete(Found found) {
     if (change == null) {
       return true;
     }
@@ -69,7 +79,7 @@ final class VersionGuard {
     if (change == Change.UNKNOWN && followsOutdatedDelete) {
       return false;
     }
-    boolean isAdmitted = admitDelete(live, field.parse(row.limits().formerVersion()));
+    boolean isAdmitted = admitDelete(found, field.parse(row.limits().formerVersion()));
     if (!isAdmitted) {
       entries.write(outdatedDeleteEntry(), Long.toString(offset));
     }
@@ -77,11 +87,12 @@ final class VersionGuard {
   }
 
   /** Returns false if the document is newer than the record whose row leaves its key. */
-  boolean admitKeyChange(@Nullable StoredDocument live, IngestOperation operation) {
-    return change == null || admitDelete(live, field.parse(operation.document()));
+  boolean admitKeyChange(Found found, IngestOperation operation) {
+    return change == null || admitDelete(found, field.parse(operation.document()));
   }
 
-  private boolean admitDelete(@Nullable StoredDocument live, @Nullable BigInteger given) {
+  private boolean admitDelete(Found found, @Nullable BigInteger given) {
+    StoredDocument live = found.live();
     if (live != null && given != null && isGreater(field.of(live), given)) {
       return false;
     }
@@ -89,13 +100,21 @@ final class VersionGuard {
     if (live != null) {
       entries.remove(fieldsEntry(live.docId()));
     }
-    if (last != null) {
-      recordDelete(last, live != null);
+    if (last != null && (live != null || !isErased(found.docId()))) {
+      recordDelete(found.docId(), last, live != null);
     }
     return true;
   }
 
-  private void recordDelete(BigInteger version, boolean hasDocument) {
+  private boolean isErased(DocId docId) {
+    return markers.of(collection.version().collectionId(), docId).isErased();
+  }
+
+  private void recordDelete(DocId docId, BigInteger version, boolean hasDocument) {
+    if (!docId.text().equals(keyId)) { // An erasure knows only the DocID.
+      entries.write(
+          entries.entry(collection, VersionEntries.DELETED_KEY, List.of(docId.text())), keyId);
+    }
     var deleted =
         new DeletedRow(version, row.keyChange().position(), hasDocument, partitionName(), offset);
     entries.write(deleteEntry(), deleted.including(hasDocument ? null : lastDelete()).text());
@@ -110,35 +129,48 @@ final class VersionGuard {
    */
   boolean admitCreate(
       Map<String, Value> values, Supplier<Optional<StoredDocument>> predecessor, boolean isNewKey) {
-    if (change == null) {
+    if (change == null || isMarkWithoutVersion(values)) {
       return true;
     }
     BigInteger given = field.require(values);
     DeletedRow earlier = predecessor.get().map(this::deleteOf).orElse(null);
     DeletedRow last = lastDelete();
     DeletedRow deleted = last == null ? earlier : last.including(earlier);
-    if (deleted == null || isGreater(given, deleted.version())) {
-      return true;
-    }
+    return deleted == null
+        || isGreater(given, deleted.version())
+        || isNewRow(deleted, given, isNewKey);
+  }
+
+  /**
+   * Returns whether a record belongs to a later row than a deleted one, although its version is not
+   * greater. A row that is inserted again begins its versions again.
+   *
+   * @throws DefraException INVALID_ARGUMENT if the record may be late as well as a new row
+   */
+  private boolean isNewRow(DeletedRow deleted, BigInteger given, boolean isNewKey) {
     long position = row.keyChange().position();
     if (position != 0 && deleted.position() != 0 && position != deleted.position()) {
       return position > deleted.position();
     }
+    boolean isSamePartition = deleted.partition().equals(partitionName());
     if ((change == Change.INSERT || isNewKey) && deleted.hadDocument()) {
-      return true; // A row that is inserted again begins its versions again.
+      return true;
+    }
+    if (change == Change.INSERT && isSamePartition && offset > deleted.offset()) {
+      return true;
     }
     if (change == Change.UPDATE || change == Change.DELETE || !field.mayBeFirst(given)) {
       return false;
     }
-    boolean isReadAgain = deleted.partition().equals(partitionName()) && offset < deleted.offset();
-    if (last == null || isReadAgain) {
+    boolean isReadAgain = isSamePartition && offset < deleted.offset();
+    if (deleted.partition().isEmpty() || isReadAgain) {
       return true;
     }
     throw new DefraException(
         ErrorCode.INVALID_ARGUMENT,
         "a deleted key returns with its first version, so the record is either late or a new row:"
-            + " send a new row with a greater version than the deleted one had, or as an insert"
-            + " event; the sink's errors.tolerance=all makes this record a dead letter",
+            + " give a new row a greater version than the deleted one had, or write it while the"
+            + " sink has no version.field; errors.tolerance=all makes this record a dead letter",
         "Field",
         field.name());
   }
@@ -151,10 +183,14 @@ final class VersionGuard {
 
   /** Records the versions of a new document. */
   void recordCreate(DocId docId, Map<String, Value> values) {
-    if (change != null) {
+    if (change != null && !isMarkWithoutVersion(values)) {
+      BigInteger version = field.require(values);
       entries.remove(deleteEntry());
       entries.remove(outdatedDeleteEntry());
-      recordWrite(docId, new FieldVersions(null), values.keySet(), field.require(values));
+      recordFields(docId, new FieldVersions(null), values.keySet(), version);
+      if (change == Change.DELETE) {
+        recordDelete(docId, version, false);
+      }
     }
   }
 
@@ -164,17 +200,27 @@ final class VersionGuard {
    *
    * @param kept fields that the source has not changed
    */
-  boolean limitUpdate(StoredDocument live, Map<String, Value> values, Set<String> kept) {
-    if (field.name().isEmpty()) {
+  boolean limitUpdate(
+      StoredDocument live, Map<String, Value> values, Set<String> kept, boolean isNewKey) {
+    if (change != null) {
+      entries.remove(outdatedDeleteEntry());
+    }
+    if (field.name().isEmpty() || isMarkWithoutVersion(values)) {
+      BigInteger last = change == null ? null : field.ifReadable(live);
+      if (last != null) {
+        recordDelete(live.docId(), last, true);
+      }
       values.keySet().removeAll(kept);
       return true;
     }
     BigInteger given = field.require(values);
     BigInteger stored = field.of(live);
-    if (change != null) {
-      entries.remove(outdatedDeleteEntry());
+    DeletedRow mark = stored == null || isGreater(given, stored) ? null : markAt(stored);
+    if (mark != null && isNewRow(mark, given, isNewKey)) {
+      recordCreate(live.docId(), values);
+      return true;
     }
-    if (isGreater(stored, given) || (given.equals(stored) && isMarkedDeletedAt(given))) {
+    if (mark != null || isGreater(stored, given)) {
       if (change == Change.DELETE) {
         entries.write(outdatedDeleteEntry(), Long.toString(offset));
         return false;
@@ -183,7 +229,10 @@ final class VersionGuard {
       return true;
     }
     if (change != null) {
-      recordWrite(live.docId(), fieldVersions(live), values.keySet(), given);
+      recordFields(live.docId(), fieldVersions(live), values.keySet(), given);
+    }
+    if (change == Change.DELETE) {
+      recordDelete(live.docId(), given, true);
     }
     BigInteger former = field.parse(row.limits().formerVersion());
     // If the document has missed a version, it also lacks values that this record only repeats.
@@ -194,10 +243,13 @@ final class VersionGuard {
     return true;
   }
 
-  /** Returns whether this update precedes a delete that has only marked the document. */
-  private boolean isMarkedDeletedAt(BigInteger version) {
-    DeletedRow deleted = change == Change.UPDATE ? lastDelete() : null;
-    return deleted != null && deleted.version().equals(version);
+  /**
+   * Returns the delete that has only marked the document at this version; {@code null} if there is
+   * none, or if the record is a delete, too.
+   */
+  private @Nullable DeletedRow markAt(BigInteger version) {
+    DeletedRow deleted = change == null || change == Change.DELETE ? null : lastDelete();
+    return deleted != null && deleted.version().equals(version) ? deleted : null;
   }
 
   /** Leaves only the values that no newer record has stated. */
@@ -214,11 +266,8 @@ final class VersionGuard {
     }
   }
 
-  private void recordWrite(
+  private void recordFields(
       DocId docId, FieldVersions versions, Set<String> stated, BigInteger version) {
-    if (change == Change.DELETE) {
-      recordDelete(version, true);
-    }
     boolean hasAllColumns = !row.table().isEmpty() && row.unchanged().isEmpty();
     if (hasAllColumns) {
       entries.remove(fieldsEntry(docId));
@@ -248,17 +297,20 @@ final class VersionGuard {
   }
 
   private Entry deleteEntry() {
-    return entries.entry(collection, 'v', List.of(keyId, field.name()));
+    return entries.entry(collection, VersionEntries.DELETE, List.of(keyId, field.name()));
   }
 
   /**
    * Returns the entry that exists while the key's last record in the partition is a late delete.
    */
   private Entry outdatedDeleteEntry() {
-    return entries.entry(collection, 'w', List.of(keyId, partition.sink(), partitionName()));
+    return entries.entry(
+        collection,
+        VersionEntries.OUTDATED_DELETE,
+        List.of(keyId, partition.sink(), partitionName()));
   }
 
   private Entry fieldsEntry(DocId docId) {
-    return entries.entry(collection, 'f', List.of(docId.text()));
+    return entries.entry(collection, VersionEntries.FIELDS, List.of(docId.text()));
   }
 }

@@ -11,6 +11,7 @@ import io.defradb.db.apply.HeadList;
 import io.defradb.db.apply.HeadSet;
 import io.defradb.db.catalog.CatalogStore;
 import io.defradb.db.feed.FeedFloors;
+import io.defradb.db.ingest.VersionEntries;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
@@ -145,6 +146,7 @@ public final class Removal {
       if (!catalog.isRemoved(collectionId)) {
         DocumentMarkers markers = target.markers().of(collectionId, docId);
         removeState(collection, markers);
+        new VersionEntries(transaction.local(), catalog.shortId(collectionId)).forgetDelete(docId);
         markers.delete(MarkerIndex.EVICTION);
         new AccountStore(transaction)
             .resolve(Reason.PARTLY_RETURNED, collection.name(), List.of(docId));
@@ -209,6 +211,7 @@ public final class Removal {
     markers.delete(MarkerIndex.PROMISE);
     markers.delete(MarkerIndex.HANDOVER);
     deferredFields.forget(DocumentKey.collection(key), docId);
+    new VersionEntries(transaction.local(), DocumentKey.collection(key)).forgetFields(docId);
     fieldKeys.remove(collection, docId);
     return record;
   }

@@ -5,6 +5,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
+import io.defradb.db.ingest.VersionEntries;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.policy.RetentionRecords;
@@ -41,6 +42,7 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
       shortId = transaction.catalog().shortId(collection.collectionId());
       check(transaction, principal, isForced);
     }
+    forgetDeletedRows(shortId);
     long removed = 0;
     try {
       for (DocId from = FIRST; from != null; ) {
@@ -57,6 +59,20 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
     }
     context.orders().noteRemoved(shortId, removed);
     return removed;
+  }
+
+  /** Lets a sink load the keys of deleted rows again, whatever versions they had. */
+  private void forgetDeletedRows(int shortId) {
+    for (boolean hasMore = true; hasMore; ) {
+      context.check().run();
+      hasMore =
+          context
+              .database()
+              .remove(
+                  removal ->
+                      new VersionEntries(removal.transaction().local(), shortId)
+                          .forgetDeletes(PAGE));
+    }
   }
 
   private void check(Transaction transaction, Principal principal, boolean isForced) {

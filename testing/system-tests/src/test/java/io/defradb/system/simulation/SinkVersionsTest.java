@@ -3,8 +3,14 @@ package io.defradb.system.simulation;
 import static org.apache.kafka.connect.data.Schema.INT32_SCHEMA;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.acp.Principal;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.BeforeEach;
@@ -237,5 +243,116 @@ class SinkVersionsTest extends SharedNode {
     add(KEY, "{'a':'y','v':4,'__deleted':'false','__op':'u'}");
     run(settings);
     assertThat(request("{ $T { a deleted v } }")).isEqualTo("[{'a':'y','deleted':'true','v':4}]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'a':'old','v':5", "'a':null,'v':0"})
+  void givenARowThatIsMarkedAsDeleted_whenItIsInsertedAgain_thenItsVersionsBeginAgain(
+      String image) {
+    add(KEY, "{'a':'old','v':5,'__deleted':'false','__op':'c'}");
+    add(KEY, "{" + image + ",'__deleted':'true','__op':'d'}");
+    add(KEY, "{'a':'new','v':1,'__deleted':'false','__op':'c'}");
+    add(KEY, "{'b':'next','v':2,'__deleted':'false','__op':'u'}");
+
+    run(VERSIONED + ";field.exclude.list=__op");
+    assertThat(request("{ $T { a b deleted v } }"))
+        .isEqualTo("[{'a':'new','b':'next','deleted':'false','v':2}]");
+  }
+
+  @Test
+  void givenARowThatIsMarkedAsDeleted_whenAPlainRecordHasAFirstVersion_thenItIsRejected() {
+    add(KEY, "{'a':'old','v':5,'__deleted':'true'}");
+    add(KEY, "{'a':'late or new','v':1,'__deleted':'false'}");
+
+    assertThat(SinkRun.over(records, settings(VERSIONED)))
+        .singleElement()
+        .asString()
+        .contains("either late or a new row");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"c", "r"})
+  void givenATopicThatBeginsWithADelete_whenItsKeyIsInsertedLater_thenItIsANewRow(String op) {
+    int version = op.equals("c") ? 1 : 3;
+    event("d", row("old", "x", 5), "null");
+    event(op, "null", row("new", "x", version));
+
+    assertThat(run(VERSIONED)).isEqualTo("[{'a':'new','b':'x','v':" + version + "}]");
+  }
+
+  @Test
+  void givenAClusterWithLowerPositions_thenOnlyASnapshotWithoutVersionsReturnsADeletedKey() {
+    event(KEY, "c", "null", row("old", "x", 5), 800);
+    event(KEY, "d", row("old", "x", 5), "null", 900);
+    event(KEY, "r", "null", row("new", "x", 1), 10);
+    assertThat(run(VERSIONED)).isEqualTo("[]");
+
+    event(KEY, "r", "null", row("new", "x", 1), 20);
+    run("delete.enabled=true");
+    event(KEY, "u", "null", row("new", "y", 2), 30);
+    assertThat(run(VERSIONED)).isEqualTo("[{'a':'new','b':'y','v':2}]");
+  }
+
+  @Test
+  void givenErasedDocuments_thenTheNodeKeepsNoneOfTheirVersions() {
+    add(KEY, row("first", "x", 3));
+    tombstone();
+    add(KEY, row("second", "x", 4));
+    tombstone();
+    add("{'id':2}", row("active", "x", 1));
+    run(VERSIONED);
+    assertThat(versionEntries(shortId())).containsExactly('f', 'r', 'v');
+
+    String query = "{ " + name + "(showDeleted: true, filter: {v: {_ne: 3}}) { _docID } }";
+    List<String> docIds =
+        node.sendRequest(client -> client.graphql(query, Map.of())).findValuesAsText("_docID");
+    node.engine().reclaimer().erase(collectionId(), docIds.stream().map(DocId::new).toList());
+    event("d", row("second", "x", 4), "null");
+    run(VERSIONED);
+    assertThat(versionEntries(shortId())).isEmpty();
+  }
+
+  @Test
+  void givenATruncatedCollection_thenItsDeletedKeysReturnAndItsDropLeavesNoVersions() {
+    add(KEY, row("old", "x", 3));
+    tombstone();
+    add("{'id':2}", row("active", "x", 1));
+    run(VERSIONED);
+    int shortId = shortId();
+
+    node.engine().retention().truncate(name, Principal.NODE, true);
+    assertThat(versionEntries(shortId)).isEmpty();
+    add(KEY, row("reloaded", "x", 2));
+    assertThat(run(VERSIONED)).isEqualTo("[{'a':'reloaded','b':'x','v':2}]");
+
+    node.sendRequest(
+        client -> {
+          client.removeCollections(List.of(name), true);
+          return true;
+        });
+    assertThat(versionEntries(shortId)).isEmpty();
+  }
+
+  private String collectionId() {
+    try (Transaction transaction = node.engine().database().begin(true)) {
+      return transaction.catalog().requireByName(name).collectionId();
+    }
+  }
+
+  private int shortId() {
+    try (Transaction transaction = node.engine().database().begin(true)) {
+      return transaction.catalog().shortId(collectionId());
+    }
+  }
+
+  /** Returns the types of the stored entries about the versions of a collection's rows. */
+  private static List<Character> versionEntries(int shortId) {
+    byte[] prefix = ByteBuffer.allocate(Integer.BYTES).putInt(shortId).array();
+    try (Transaction transaction = node.engine().database().begin(true)) {
+      return transaction.local().list(Space.INGEST_SOURCE, prefix).stream()
+          .map(entry -> (char) entry.key()[Integer.BYTES])
+          .filter(type -> "frvw".indexOf(type) >= 0)
+          .toList();
+    }
   }
 }

@@ -238,8 +238,26 @@ class TableChangesTest {
     table.columns("id", Decimal.schema(1), "name").insert(new BigDecimal("1.5"), "a");
     table.columns("id", Decimal.schema(2), "name").update(new BigDecimal("1.50"), "b");
     table.columns("id", Decimal.schema(0), "name").update(new BigDecimal("2"), "rounded");
-    assertThat(run(table)).singleElement().asString().contains("scale 1", "collection.name.format");
+    assertThat(run(table)).singleElement().asString().contains("scale 2", "collection.name.format");
     assertThat(rows("id name")).containsExactly("1.5 b");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAWidenedDecimalKey_whenItGetsItsFirstScaleAgain_thenItIsRejected(boolean isString) {
+    for (String key : List.of("0.50", "1.2345", "1.23")) {
+      var number = new BigDecimal(key);
+      Schema declared =
+          SchemaBuilder.string()
+              .parameter("__debezium.source.column.type", "NUMERIC")
+              .parameter("__debezium.source.column.scale", "" + number.scale())
+              .build();
+      table.columns("id", isString ? declared : Decimal.schema(number.scale()));
+      table.insert(isString ? key : number);
+    }
+
+    assertThat(run(table)).singleElement().asString().contains("scale 4", "collection.name.format");
+    assertThat(rows("id")).containsExactly("0.50", "1.2345");
   }
 
   @Test
@@ -265,7 +283,7 @@ class TableChangesTest {
       table.columns("id", numeric).insert(new BigDecimal("1.5").setScale(scale).toString());
     }
 
-    assertThat(run(table)).singleElement().asString().contains("scale 2", "collection.name.format");
+    assertThat(run(table)).singleElement().asString().contains("scale 3", "collection.name.format");
     assertThat(rows("id")).containsExactly("0.5", "1.50");
   }
 
