@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * document", and evaluates permissions against them. For one thread.
  */
 final class Relationships {
-  private static final String EVERYBODY = "*";
+  static final String EVERYBODY = "*";
   private static final int FORMAT = 1;
   private static final int HEADER_BYTES = 9;
   private static final int NAME_CHARACTERS_MAX = 10_000;
@@ -94,11 +95,19 @@ final class Relationships {
   }
 
   private boolean has(Target target, String owner, String relation, String did) {
+    return has(owner, relation, did, actor -> store.get(key(target, relation, actor)) != null);
+  }
+
+  /**
+   * Returns whether an actor has a relation to an object.
+   *
+   * @param isGrantedTo whether the relation is granted to a DID, or to {@code *}
+   */
+  static boolean has(String owner, String relation, String did, Predicate<String> isGrantedTo) {
     if (relation.equals(Policy.OWNER)) {
       return owner.equals(did);
     }
-    return !did.isEmpty() && store.get(key(target, relation, did)) != null
-        || store.get(key(target, relation, EVERYBODY)) != null;
+    return (!did.isEmpty() && isGrantedTo.test(did)) || isGrantedTo.test(EVERYBODY);
   }
 
   private byte[] key(Target target, String relation, String actor) {

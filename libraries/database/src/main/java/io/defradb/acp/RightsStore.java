@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +41,9 @@ public final class RightsStore {
      * Reports a change.
      *
      * @param isOwnerReplaced whether the document was closed, or had another owner
-     * @param revoked the actors that have lost a relationship or the ownership; {@code *} for
-     *     everyone
      */
     void changed(
-        CollectionVersion collection, DocId docId, boolean isOwnerReplaced, List<String> revoked);
+        CollectionVersion collection, DocId docId, boolean isOwnerReplaced, LostReaders lost);
   }
 
   /**
@@ -163,19 +163,53 @@ public final class RightsStore {
     old.keySet().forEach(key -> states.putIfAbsent(key, RelationshipState.ABSENT));
     states.entrySet().removeAll(old.entrySet());
     states.forEach((key, state) -> putRelationship(document, key, state, rights.owner()));
-    List<String> revoked = new ArrayList<>();
-    old.forEach(
-        (key, state) -> {
-          if (state.isGranted() && !states.getOrDefault(key, state).isGranted()) {
-            revoked.add(key.actor());
-          }
-        });
-    boolean isOwnerReplaced = false;
-    if (before != null && !before.owner.equals(after.owner)) {
-      isOwnerReplaced = !before.isPublic();
-      revoked.add(before.isPublic() ? "*" : before.owner);
+    String formerOwner = before == null ? DocumentRights.PUBLIC : before.owner;
+    List<String> named = new ArrayList<>(List.of(formerOwner, after.owner));
+    old.keySet().forEach(key -> named.add(key.actor()));
+    states.keySet().forEach(key -> named.add(key.actor()));
+    listener.changed(
+        collection,
+        docId,
+        before != null && !before.isPublic() && !before.owner.equals(after.owner),
+        LostReaders.of(
+            named,
+            readers(document, formerOwner, key -> isGranted(old, key)),
+            readers(document, after.owner, key -> isGranted(rights.relationships(), key))));
+  }
+
+  private static boolean isGranted(Map<Key, RelationshipState> states, Key key) {
+    return states.getOrDefault(key, RelationshipState.ABSENT).isGranted();
+  }
+
+  /** Returns the readers that a document has lost by the relationship just added or removed. */
+  public LostReaders lostBy(CollectionVersion collection, DocId docId, Key changed) {
+    Document document = document(collection, docId);
+    String owner = Objects.requireNonNull(Relationships.did(store.get(document.owner())));
+    List<String> named = new ArrayList<>(List.of(changed.actor()));
+    if (changed.actor().equals(Relationships.EVERYBODY)) {
+      named.add(owner);
+      relationships(collection, docId).keySet().forEach(key -> named.add(key.actor()));
     }
-    listener.changed(collection, docId, isOwnerReplaced, revoked);
+    Predicate<Key> isGranted = key -> store.get(document.relationship(key)) != null;
+    return LostReaders.of(
+        named,
+        readers(document, owner, key -> isGranted.test(key) != key.equals(changed)),
+        readers(document, owner, isGranted));
+  }
+
+  /** Returns a test of whether a DID may read a document that has the given rights. */
+  private static Predicate<String> readers(
+      Document document, String owner, Predicate<Key> isGranted) {
+    Policy policy = document.policy.policy();
+    return did -> {
+      Predicate<String> has =
+          relation ->
+              Relationships.has(
+                  owner, relation, did, actor -> isGranted.test(new Key(relation, actor)));
+      return owner.equals(DocumentRights.PUBLIC)
+          || AccessRequests.REQUIRED.stream()
+              .anyMatch(permission -> policy.isGranted(document.resource, permission, has));
+    };
   }
 
   /** Records that an authority has sent rights that do not change the given current ones. */

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param images of the entry, which these methods replace
  */
 record Transitions(DocumentFilter.@Nullable Test test, EntryImages images) {
-  /** Returns whether an entry takes a relationship from a principal. */
+  /** Returns whether an entry takes the right to read from a principal. */
   static boolean isRevocation(LogEntry entry, Principal principal) {
     RelationshipChange change =
         entry.kind() == LogEntry.Kind.ACCESS ? RelationshipChange.of(entry) : null;
@@ -83,7 +83,7 @@ record Transitions(DocumentFilter.@Nullable Test test, EntryImages images) {
     }
     SortedMap<String, Bytes> values = values(document, collection);
     if (test != null && !test.matches(values)) { // a field of the filter may be hidden now
-      return isRevocation(access, principal) ? ofRevocation(entry) : null;
+      return collection.fieldPolicies().isEmpty() ? null : ofRevocation(entry);
     }
     images.replace(null, values);
     return entry;

@@ -191,6 +191,12 @@ public final class StoreCommits implements CommitReader {
     return Optional.of(new Tip(cids(record.heads()), height, record.lastSeq()));
   }
 
+  /** Returns whether a document was stored before this transaction began. */
+  public boolean wasStored(CollectionVersion collection, DocId docId) {
+    byte[] key = DocumentKey.of(catalog.shortId(collection.collectionId()), docId);
+    return key != null && overlay.snapshot().get(ColumnFamilies.STATE, key) != null;
+  }
+
   @Override
   public Iterator<DocumentHeads> allHeads() {
     return new HeadsWalk(overlay, catalog.state().collectionsByShortId(), this::heads);

@@ -6,20 +6,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The actors whose relationships an ACCESS entry of the log has changed. They are stored in place
- * of the entry's user, one per line after {@code +} or {@code -}. An actor is a DID, or {@code *}
- * for everyone.
+ * The actors that an ACCESS entry of the log concerns. They are stored in place of the entry's
+ * user, one per line after {@code +}, {@code -} or {@code !}. An actor is a DID, or {@code *} for
+ * everyone.
+ *
+ * @param changed the actors that have gained or lost a relationship
+ * @param revoked the actors that have lost the right to read the document
+ * @param exceptions the actors that a revocation from everyone does not cover
  */
-public record RelationshipChange(List<String> granted, List<String> revoked) {
+public record RelationshipChange(
+    List<String> changed, List<String> revoked, List<String> exceptions) {
   public RelationshipChange {
-    granted = List.copyOf(granted);
+    changed = List.copyOf(changed);
     revoked = List.copyOf(revoked);
+    exceptions = List.copyOf(exceptions);
   }
 
   /** Returns the change of an ACCESS entry; {@code null} if the entry does not name it. */
   public static @Nullable RelationshipChange of(LogEntry entry) {
     String text = entry.user();
-    return text == null ? null : new RelationshipChange(actors(text, "+"), actors(text, "-"));
+    return text == null
+        ? null
+        : new RelationshipChange(actors(text, "+"), actors(text, "-"), actors(text, "!"));
   }
 
   private static List<String> actors(String text, String sign) {
@@ -30,16 +38,24 @@ public record RelationshipChange(List<String> granted, List<String> revoked) {
   }
 
   public boolean concerns(String did) {
-    return revokes(did) || granted.contains("*") || granted.contains(did);
+    return changed.contains("*") || changed.contains(did);
   }
 
   public boolean revokes(String did) {
-    return revoked.contains("*") || revoked.contains(did);
+    return revoked.contains(did) || (revoked.contains("*") && !exceptions.contains(did));
   }
 
   String toText() {
-    return Stream.concat(
-            granted.stream().map(actor -> "+" + actor), revoked.stream().map(actor -> "-" + actor))
+    return Stream.of(lines("+", changed), lines("-", revoked), lines("!", exceptions))
+        .flatMap(List::stream)
         .collect(Collectors.joining("\n"));
+  }
+
+  /** Omits an actor with a line break, which no caller has, because it would read as two actors. */
+  private static List<String> lines(String sign, List<String> actors) {
+    return actors.stream()
+        .filter(actor -> actor.indexOf('\n') < 0 && actor.indexOf('\r') < 0)
+        .map(actor -> sign + actor)
+        .toList();
   }
 }

@@ -3,10 +3,8 @@ package io.defradb.db.txn;
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
-import io.defradb.db.log.RelationshipChange;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -23,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 record LoggedAccess(DocumentAccess access, Log log, Runnable changed) implements DocumentAccess {
   /** Writes entries to the change log. */
   interface Log {
-    /** {@code change} is {@code null} after the revocation of a relationship that did not exist. */
-    void note(CollectionVersion collection, DocId docId, @Nullable RelationshipChange change);
+    /** {@code isChanged} is false after the revocation of a relationship that did not exist. */
+    void note(CollectionVersion collection, Relationship relationship, boolean isChanged);
   }
 
   /** Wraps a service outside the node, which logs the changes of relationships itself. */
   static LoggedAccess external(DocumentAccess access) {
-    return new LoggedAccess(access, (collection, docId, change) -> {}, () -> {});
+    return new LoggedAccess(access, (collection, relationship, isChanged) -> {}, () -> {});
   }
 
   @Override
@@ -88,10 +86,7 @@ record LoggedAccess(DocumentAccess access, Log log, Runnable changed) implements
     boolean hasExisted = access.addRelationship(requester, collection, relationship);
     if (!hasExisted) {
       changed.run();
-      log.note(
-          collection,
-          new DocId(relationship.docId()),
-          new RelationshipChange(List.of(relationship.actor()), List.of()));
+      log.note(collection, relationship, true);
     }
     return hasExisted;
   }
@@ -102,10 +97,7 @@ record LoggedAccess(DocumentAccess access, Log log, Runnable changed) implements
     requester.rights().requireWrite(collection.name());
     changed.run();
     boolean hasExisted = access.removeRelationship(requester, collection, relationship);
-    log.note(
-        collection,
-        new DocId(relationship.docId()),
-        hasExisted ? new RelationshipChange(List.of(), List.of(relationship.actor())) : null);
+    log.note(collection, relationship, hasExisted);
     return hasExisted;
   }
 

@@ -2,6 +2,8 @@ package io.defradb.db.txn;
 
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess;
+import io.defradb.acp.DocumentRights;
+import io.defradb.acp.LostReaders;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.acp.RightsStore;
@@ -358,14 +360,26 @@ final class StoreTransaction implements Transaction {
 
   /** Logs a change. A revocation without effect is logged if other nodes must learn of it. */
   private void noteRelationship(
-      CollectionVersion collection, DocId docId, @Nullable RelationshipChange change) {
-    if (change != null || rights().isShared()) {
-      noteAccess(collection, docId, change);
+      CollectionVersion collection, DocumentAccess.Relationship relationship, boolean isChanged) {
+    var docId = new DocId(relationship.docId());
+    if (isChanged) {
+      String actor = relationship.actor().isEmpty() ? "*" : relationship.actor();
+      var key = new DocumentRights.Key(relationship.relation(), actor);
+      noteChange(collection, docId, actor, rights().lostBy(collection, docId, key));
+    } else if (rights().isShared()) {
+      noteAccess(collection, docId, null);
     }
   }
 
+  private void noteChange(CollectionVersion version, DocId docId, String actor, LostReaders lost) {
+    // A document that this transaction adds has had no readers.
+    LostReaders former = reader.wasStored(version, docId) ? lost : LostReaders.NONE;
+    var change = new RelationshipChange(List.of(actor), former.actors(), former.exceptions());
+    noteAccess(version, docId, change);
+  }
+
   private void noteReceivedRights(
-      CollectionVersion collection, DocId docId, boolean isOwnerReplaced, List<String> revoked) {
+      CollectionVersion collection, DocId docId, boolean isOwnerReplaced, LostReaders lost) {
     CommitReader.Tip tip = reader.tip(collection, docId).orElse(null);
     if (tip == null) {
       noteUnlogged(collection, docId);
@@ -373,7 +387,7 @@ final class StoreTransaction implements Transaction {
     }
     accessStore.noteChange();
     // Received rights can be the first that this node has, and so count as a grant to everyone.
-    noteAccess(collection, docId, new RelationshipChange(List.of("*"), revoked));
+    noteChange(collection, docId, "*", lost);
     if (isOwnerReplaced) {
       Cid head = tip.heads().get(0);
       DocumentApplier.logAgain(target, collection, docId, head, reader.block(head).orElseThrow());

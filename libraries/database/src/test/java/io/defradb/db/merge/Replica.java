@@ -238,7 +238,7 @@ public final class Replica {
     return transaction.catalog().activeByName(collection).orElseThrow();
   }
 
-  private static Map<String, Value> parse(CollectionVersion version, String json) {
+  public static Map<String, Value> parse(CollectionVersion version, String json) {
     return DocumentJson.parse(
         json,
         name -> {
