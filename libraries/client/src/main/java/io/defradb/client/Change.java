@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *     its CID names no block
  * @param user the caller that made the change on this node; {@code null} = anonymous, or another
  *     node
+ * @param hasLeftFilter whether this delete is an update after which the document no longer matches
+ *     the filter. The document still exists, and can return
  */
 public record Change<I>(
     Kind kind,
@@ -60,7 +62,66 @@ public record Change<I>(
     @Nullable Bytes signature,
     List<FieldBlock> fieldBlocks,
     boolean isErased,
-    @Nullable String user) {
+    @Nullable String user,
+    boolean hasLeftFilter) {
+
+  /** Creates an entry that has not left a filter. */
+  public Change(
+      Kind kind,
+      long seq,
+      Place place,
+      Op op,
+      String cid,
+      String docId,
+      String collection,
+      String schemaVersionId,
+      List<String> fields,
+      long height,
+      List<String> heads,
+      @Nullable Instant time,
+      @Nullable String origin,
+      @Nullable String peer,
+      @Nullable String sink,
+      @Nullable String signer,
+      boolean isDeleted,
+      @Nullable String winner,
+      List<FieldConflict> conflicts,
+      @Nullable I before,
+      @Nullable I after,
+      @Nullable Bytes block,
+      @Nullable Bytes signature,
+      List<FieldBlock> fieldBlocks,
+      boolean isErased,
+      @Nullable String user) {
+    this(
+        kind,
+        seq,
+        place,
+        op,
+        cid,
+        docId,
+        collection,
+        schemaVersionId,
+        fields,
+        height,
+        heads,
+        time,
+        origin,
+        peer,
+        sink,
+        signer,
+        isDeleted,
+        winner,
+        conflicts,
+        before,
+        after,
+        block,
+        signature,
+        fieldBlocks,
+        isErased,
+        user,
+        false);
+  }
 
   /** Creates an entry without a user. */
   public Change(

@@ -43,6 +43,7 @@ public final class ChangeParser<I> {
   private @Nullable String user;
   private boolean isDeleted;
   private boolean isErased;
+  private boolean hasLeftFilter;
   private @Nullable String winner;
   private List<FieldConflict> conflicts = List.of();
   private @Nullable I before;
@@ -129,7 +130,8 @@ public final class ChangeParser<I> {
         signature,
         fieldBlocks,
         isErased,
-        user);
+        user,
+        hasLeftFilter);
   }
 
   private void member(String name, JsonParser json) throws IOException {
@@ -151,6 +153,7 @@ public final class ChangeParser<I> {
       case "user" -> user = json.getText();
       case "deleted" -> isDeleted = json.getBooleanValue();
       case "erased" -> isErased = json.getBooleanValue();
+      case "leftFilter" -> hasLeftFilter = json.getBooleanValue();
       case "winner" -> winner = json.getText();
       case "conflicts" -> conflicts = conflicts(json);
       case "before" -> before = images.read(schemaVersionId, json);
@@ -181,6 +184,7 @@ public final class ChangeParser<I> {
     user = null;
     isDeleted = false;
     isErased = false;
+    hasLeftFilter = false;
     winner = null;
     conflicts = List.of();
     before = null;

@@ -120,7 +120,7 @@ public final class EventMapper {
     if (settings.format() != OutputFormat.COMMIT || change.last().isErased()) {
       int first = records.size();
       add(sourcePartition, feedId, change, STREAMED, reached, after, records);
-      if (change.last().kind() == Change.Kind.ACCESS) {
+      if (change.last().kind() == Change.Kind.ACCESS || change.last().hasLeftFilter()) {
         addPosition(records.subList(first, records.size()), change.last().seq(), false);
       }
       return;

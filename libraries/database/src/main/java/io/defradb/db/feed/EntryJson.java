@@ -105,6 +105,11 @@ final class EntryJson {
       author(entry);
     }
     remarks(entry);
+    if (kind == LogEntry.Kind.DOCUMENT
+        && folded.op() == LogEntry.Op.DELETE
+        && images.areReplaced()) {
+      json.name("leftFilter").bool(true);
+    }
     if ((kind == LogEntry.Kind.DOCUMENT || images.areReplaced()) && fields != null) {
       images(fields, images);
       if (parts.contains(Part.CONFLICTS)) {
