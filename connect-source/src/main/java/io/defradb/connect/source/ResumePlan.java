@@ -300,7 +300,10 @@ final class ResumePlan {
             .with(lineages.getOrDefault(sourcePartition, Lineage.NONE));
     streamed.put(sourcePartition, from);
     if (published.contains(sourcePartition)) {
-      replays.put(sourcePartition, settings.format() != OutputFormat.COMMIT);
+      // If fields are the key, an old delete could remove a later document with the same key.
+      boolean isKeyedByDocId =
+          settings.eventFormat().keys().of(sourcePartition.collection()).isEmpty();
+      replays.put(sourcePartition, isKeyedByDocId && settings.format() != OutputFormat.COMMIT);
     }
     return from;
   }

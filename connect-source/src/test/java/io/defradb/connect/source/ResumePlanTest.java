@@ -172,6 +172,29 @@ class ResumePlanTest {
         .containsEntry(NEW, streaming("feed", 9).withCompleteAfter(9));
   }
 
+  /** A later document can have the key of a deleted one, and no snapshot sends it again. */
+  @Test
+  void givenFieldsAsTheKey_whenTheOffsetsAreResetWithoutData_thenNoDeleteIsSentAgain() {
+    var plan =
+        new ResumePlan(
+            SourceSettings.of(
+                Map.of(
+                    "topic.prefix",
+                    "p",
+                    "snapshot.mode",
+                    "no_data",
+                    "message.key.columns",
+                    "Old:n")),
+            List.of(OLD, NEW),
+            Map.of(),
+            new ResumePlan.Feed("feed", 9, 1),
+            false,
+            DerivedFeeds.NONE,
+            Set.of(OLD, NEW));
+
+    assertThat(plan.replays()).isEqualTo(Map.of(OLD, false, NEW, true));
+  }
+
   @Test
   void givenANumberToBeginAt_whenTheFeedHasNotComeThere_thenItIsRefused() {
     assertThat(plan(Map.of(), "snapshot.mode", "since", "snapshot.since.seq", "9").streamed())
