@@ -69,12 +69,11 @@ final class CollectionMonitor {
   }
 
   /**
-   * Reads the node's description again.
+   * Reads the node's description again, and brings the streamed partitions up to date.
    *
-   * @param isStreaming whether all partitions are being streamed; otherwise nothing is repeated
    * @return whether snapshots were added
    */
-  boolean check(DefraClient client, boolean isStreaming) throws InterruptedException {
+  boolean check(DefraClient client) throws InterruptedException {
     dueAt = System.nanoTime() + INTERVAL.toNanos();
     if (feed.collections().isEmpty()) {
       return false;
@@ -86,8 +85,10 @@ final class CollectionMonitor {
           || positions.stream().anyMatch(at -> at.seq() > current.newest())) {
         return false; // the streams report that their feed is gone
       }
+      // A further removal needs a later position, or rows that were written between the two stay.
+      catchingUp.keySet().removeIf(it -> !removals(current, it).equals(removals(feed, it)));
       feed = current;
-      return isStreaming && streams.isOpen() && repeatSnapshots(client);
+      return repeatSnapshots(client);
     } catch (DefraException e) {
       if (!Backoff.isRetryable(e)) {
         throw e;
@@ -97,8 +98,12 @@ final class CollectionMonitor {
     }
   }
 
+  private static String removals(ResumePlan.Feed feed, SourcePartition partition) {
+    return feed.stateOf(partition).revision().removals();
+  }
+
   private boolean repeatSnapshots(DefraClient client) throws InterruptedException {
-    Map<SourcePartition, SourceOffset.Streaming> positions = streams.positions();
+    Map<SourcePartition, SourceOffset.Streaming> positions = streams.streamed();
     Map<SourcePartition, SourceOffset.Streaming> due = new HashMap<>();
     positions.forEach(
         (partition, at) -> {
@@ -125,7 +130,7 @@ final class CollectionMonitor {
   private boolean needsSweep(SourcePartition partition, SourceOffset at) {
     Revision sent = at.lineage().revision();
     return sent.isKnown()
-        && !sent.removals().equals(feed.stateOf(partition).revision().removals())
+        && !sent.removals().equals(removals(feed, partition))
         && takesSnapshots(partition)
         && snapshots.canBeComplete(feed, partition, at);
   }

@@ -50,12 +50,15 @@ record CollectionState(
         }
       }
     }
+    String removals = json.path("removals").asText();
     return new CollectionState(
         json.path("exists").asBoolean(),
         hasEvicted || json.path("evicts").asBoolean(true),
         json.path("hidesDocuments").asBoolean(true),
         json.path("hidesFields").asBoolean(),
-        new Revision(json.path("removals").asText(), json.path("versionSwitches").asText()),
+        removals.isEmpty()
+            ? Revision.UNKNOWN
+            : new Revision(removals, json.path("versionSwitches").asText()),
         published,
         derived);
   }

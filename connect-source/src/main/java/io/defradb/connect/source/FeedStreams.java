@@ -87,6 +87,13 @@ final class FeedStreams implements AutoCloseable {
   /** Returns the current position of each partition that was added. */
   Map<SourcePartition, SourceOffset.Streaming> positions() {
     Map<SourcePartition, SourceOffset.Streaming> positions = new HashMap<>(ready);
+    positions.putAll(streamed());
+    return positions;
+  }
+
+  /** Returns the current position of each partition that is being streamed. */
+  Map<SourcePartition, SourceOffset.Streaming> streamed() {
+    Map<SourcePartition, SourceOffset.Streaming> positions = new HashMap<>();
     streams.forEach(stream -> positions.putAll(stream.offsets()));
     return positions;
   }

@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
  * into that node's feed, and makes a {@link ResumePlan}. For the task's thread.
  */
 final class ResumePlanner {
+  /** The phrases with which nodes of all releases report that entries have expired. */
+  private static final List<String> EXPIRY_PHRASES =
+      List.of("have expired", "retention has removed", "no longer kept");
+
   private final SourceSettings settings;
   private final List<SourcePartition> sourcePartitions;
   private final StoredOffsets offsets;
@@ -98,7 +102,7 @@ final class ResumePlanner {
    */
   void noteGone(DefraException gone) {
     String message = String.valueOf(gone.getMessage());
-    if (!message.contains("have expired") && !message.contains("retention has removed")) {
+    if (EXPIRY_PHRASES.stream().noneMatch(message::contains)) {
       afterRejection = derivedFeeds.next(feed.id());
     }
   }

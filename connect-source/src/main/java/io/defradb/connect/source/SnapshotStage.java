@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Takes the initial snapshots of a task's partitions, reports their progress, and passes each
- * finished partition to the {@link FeedStreams}. A marked snapshot ends only when Connect has
+ * finished partition to the {@link FeedStreams}. A complete snapshot ends only when Connect has
  * acknowledged its records, because they go to other partitions of the topic than its markers. For
  * the task's thread.
  */
@@ -91,6 +91,7 @@ final class SnapshotStage implements AutoCloseable {
         && !state.hidesDocuments()
         && settings.omissions().ofDocuments(collection).isEmpty()
         && !settings.omissions().mayMixTopics()
+        && !settings.omissions().dropsMarkers()
         && settings.collections().stream().map(settings::topic).filter(topic::equals).count() == 1;
   }
 
@@ -177,7 +178,9 @@ final class SnapshotStage implements AutoCloseable {
     metrics.snapshot().batchRead();
     SourceOffset.Mark mark = batch.mark();
     SourceOffset.Streaming end = batch.end();
-    if (mark != null) {
+    // A worker that sends exactly once never acknowledges a batch that its transforms drop whole.
+    // Such transforms make a snapshot incomplete, and no consumer removes rows at its end.
+    if (mark != null && mark.isComplete()) {
       String topic = settings.topic(partition.collection());
       acknowledgements.await(
           batch.records().stream().filter(record -> record.topic().equals(topic)).toList());

@@ -155,7 +155,8 @@ final class StartedSource implements AutoCloseable {
     }
     boolean isReportDue = parts.reporter.isDue();
     if ((isReportDue || parts.monitor.isDue())
-        && parts.monitor.check(parts.client(), phase instanceof TaskPhase.Streaming)) {
+        && parts.monitor.check(parts.client())
+        && !(phase instanceof TaskPhase.SnapshotsDue)) {
       phase = new TaskPhase.SnapshotsDue(System.nanoTime());
     }
     if (isReportDue) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.connect.source.TransactionContext;
 
 /**
@@ -28,6 +29,9 @@ final class FakeNode implements AutoCloseable {
   volatile LongSupplier newestSeq = () -> 9;
 
   volatile long oldestSeq = 1;
+
+  /** The JSON that describes the collections by name. */
+  volatile Supplier<String> collections = () -> "{}";
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
@@ -45,6 +49,8 @@ final class FakeNode implements AutoCloseable {
                     + newestSeq.getAsLong()
                     + ",\"oldestSeq\":"
                     + oldestSeq
+                    + ",\"collections\":"
+                    + collections.get()
                     + "}"));
     on(
         "changes/consumers",

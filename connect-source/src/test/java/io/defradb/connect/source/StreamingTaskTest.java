@@ -446,6 +446,7 @@ class StreamingTaskTest {
   /** The records of a snapshot go to all partitions of the topic, and its markers to one. */
   @Test
   void givenARepeatedSnapshot_whenARecordIsNotAcknowledged_thenItsEndWaits() throws Exception {
+    node.collections = () -> description(true, "0.0");
     node.on(
         "changes/snapshot",
         call ->
@@ -472,8 +473,7 @@ class StreamingTaskTest {
 
       SourceRecord end = task.poll().get(0);
       assertThat(header(end, "defradb.snapshot.end"))
-          .as("this node does not say whether it evicts")
-          .isEqualTo("feed=f seq=9 shard=0/1 continues= complete=false")
+          .isEqualTo("feed=f seq=9 shard=0/1 continues= complete=true")
           .isEqualTo(header(first.get(0), "defradb.snapshot.begin"));
       assertThat(end.value()).isNull();
       assertThat(end.keySchema()).isEqualTo(first.get(1).keySchema());
@@ -487,6 +487,97 @@ class StreamingTaskTest {
     } finally {
       task.stop();
     }
+  }
+
+  /** A worker that sends exactly once does not acknowledge a batch of dropped records. */
+  @ParameterizedTest
+  @ValueSource(strings = {"drop", "rewrite"})
+  void givenATransformThatDropsMarkers_whenNothingIsAcknowledged_thenTheSnapshotEnds(String mode) {
+    node.collections = () -> description(true, "0.0");
+    node.on("changes/snapshot", StreamingTaskTest::sendEmptySnapshot);
+    goOnAt(at(7), A);
+    DefraSourceTask task =
+        node.started(
+            Map.of(
+                "snapshot.mode", "always",
+                "collection.include.list", "A",
+                "transforms", "t",
+                "transforms.t.type", "io.defradb.connect.source.transform.ExtractNewDocumentState",
+                "transforms.t.delete.tombstone.handling.mode", mode),
+            stored);
+    try {
+      List<SourceRecord> last =
+          await().atMost(PATIENCE).until(task::poll, it -> it != null && !ends(it).isEmpty());
+      assertThat(ends(last)).containsExactly("feed=f seq=9 shard=0/1 continues= complete=false");
+    } finally {
+      task.stop();
+    }
+  }
+
+  @Test
+  void givenANodeOfTheFirstRelease_whenItsEntriesHaveExpired_thenTheFeedKeepsItsId() {
+    node.on("changes/snapshot", StreamingTaskTest::sendEmptySnapshot);
+    isGone = true;
+    goOnAt(at(9), A);
+
+    List<SourceRecord> records =
+        read(
+            Map.of("snapshot.mode", "when_needed", "collection.include.list", "A"),
+            all -> !ends(all).isEmpty());
+
+    assertThat(ends(records))
+        .as("this node does not say whether it evicts")
+        .containsExactly("feed=f seq=9 shard=0/1 continues= complete=false");
+  }
+
+  /** The drops are at 10 and at 11, and the stream stays at 10 for three further checks. */
+  @Test
+  void givenASecondDrop_whileTheStreamApproachesTheFirst_thenTheSnapshotFollowsBoth() {
+    var checks = new AtomicInteger();
+    var checksAfterSecond = new AtomicInteger();
+    var lastDrop = new AtomicLong(10);
+    node.newestSeq = () -> checks.get() == 0 ? 9 : lastDrop.get();
+    node.collections =
+        () -> {
+          if (checks.getAndIncrement() == 0) {
+            return description(true, "0.0");
+          }
+          if (lastDrop.get() == 11) {
+            checksAfterSecond.incrementAndGet();
+          }
+          String removals = lastDrop.getAndSet(11) + ".0";
+          return description(false, removals);
+        };
+    log =
+        since ->
+            (since == 9 && checks.get() > 1) || (since == 10 && checksAfterSecond.get() > 2)
+                ? entry("document", "A", since + 1, since + 1, 0, 1)
+                : "";
+    goOnAt(at(9), A);
+
+    assertThat(ends(read(Map.of("collection.include.list", "A"), all -> !ends(all).isEmpty())))
+        .containsExactly("feed=f seq=11 shard=0/1 continues= complete=true");
+  }
+
+  /** Describes the collection A as one whose snapshots can be complete. */
+  private static String description(boolean exists, String removals) {
+    return """
+        {"A":{"exists":%b,"evicts":false,"hidesDocuments":false,"removals":"%s",
+          "versionSwitches":0}}
+        """
+        .formatted(exists, removals);
+  }
+
+  private static void sendEmptySnapshot(HttpExchange call) throws IOException {
+    FakeNode.send(call, 200, "{\"feedId\":\"f\",\"seq\":9}\n{\"end\":true}\n");
+  }
+
+  /** Returns the headers of the markers that end snapshots. */
+  private static List<Object> ends(List<SourceRecord> records) {
+    return records.stream()
+        .filter(record -> record.headers().lastWithName("defradb.snapshot.end") != null)
+        .map(record -> header(record, "defradb.snapshot.end"))
+        .toList();
   }
 
   @Test

@@ -8,7 +8,10 @@ package io.defradb.connect.source.offset;
  * @param values changes when another active version shows other values
  */
 public record Revision(String removals, String values) {
-  /** The revision of a node that does not report it, or of an offset from another hub. */
+  /**
+   * The revision of an inactive collection, of a node that does not report it, or of an offset from
+   * another hub.
+   */
   public static final Revision UNKNOWN = new Revision("", "");
 
   /** The revision of a topic that has changes which the node has lost. It equals no node's. */

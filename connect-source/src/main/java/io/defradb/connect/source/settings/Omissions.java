@@ -5,6 +5,7 @@ import io.defradb.document.JsonText;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +28,9 @@ public final class Omissions {
   private static final Set<String> LOSSLESS_TRANSFORMS =
       Set.of(EXTRACT, INSERT_HEADER, REGEX_ROUTER, TIME_ROUTER);
 
+  /** The modes in which {@code ExtractNewDocumentState} drops the markers of snapshots. */
+  private static final Set<String> MODES_WITHOUT_MARKERS = Set.of("drop", "rewrite");
+
   /** The transforms after which an erasure has the topic and the key of its document's events. */
   private static final Set<String> KEY_PRESERVING_TRANSFORMS =
       Set.of(EXTRACT, INSERT_HEADER, REGEX_ROUTER, OWN + "VerifyCommit");
@@ -38,6 +42,7 @@ public final class Omissions {
   private final String ofAllDocuments;
   private final String ofAllErasures;
   private final boolean mayMixTopics;
+  private final boolean dropsMarkers;
 
   Omissions(Map<String, String> given, AbstractConfig config) {
     this.filter = ChangeFilter.of(config);
@@ -52,9 +57,11 @@ public final class Omissions {
             firstTransform(
                 given,
                 (type, key) ->
-                    !LOSSLESS_TRANSFORMS.contains(type)
-                        || value(given, key + ".delete.tombstone.handling.mode")
-                            .equalsIgnoreCase("drop")));
+                    !LOSSLESS_TRANSFORMS.contains(type) || deleteMode(given, key).equals("drop")));
+    this.dropsMarkers =
+        !firstTransform(
+                given, (type, key) -> MODES_WITHOUT_MARKERS.contains(deleteMode(given, key)))
+            .isEmpty();
     this.ofAllErasures =
         first(
             ofProducer,
@@ -107,6 +114,15 @@ public final class Omissions {
   /** Returns whether a transform may spread a collection over topics, or join it with others. */
   public boolean mayMixTopics() {
     return mayMixTopics;
+  }
+
+  /** Returns whether a transform drops the markers of repeated snapshots. */
+  public boolean dropsMarkers() {
+    return dropsMarkers;
+  }
+
+  private static String deleteMode(Map<String, String> given, String transform) {
+    return value(given, transform + ".delete.tombstone.handling.mode").toLowerCase(Locale.ROOT);
   }
 
   private static String ofAllValues(ChangeFilter filter, EventFormat format) {

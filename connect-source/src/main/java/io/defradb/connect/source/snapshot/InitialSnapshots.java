@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -72,7 +73,9 @@ public final class InitialSnapshots implements AutoCloseable {
 
   /** Returns the partitions that are not complete. */
   public Collection<SourcePartition> sourcePartitions() {
-    return waiting.stream().map(PartitionRead::sourcePartition).toList();
+    return Stream.concat(running.values().stream(), waiting.stream())
+        .map(PartitionRead::sourcePartition)
+        .toList();
   }
 
   /**

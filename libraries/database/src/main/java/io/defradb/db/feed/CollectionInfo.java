@@ -16,9 +16,11 @@ import java.util.stream.Collectors;
  *
  * @param exists whether a collection of this name is active
  * @param evicts whether it has evicted documents, or has a policy that evicts
- * @param hidesDocuments whether a snapshot can lack documents, because of a policy or a repair
+ * @param hidesDocuments whether a snapshot can lack documents, because of a policy or a repair, or
+ *     because no version is active
  * @param hidesFields whether a switch to an earlier version hides fields
- * @param removals a text that changes with each truncation and each drop
+ * @param removals a text that changes with each truncation and each drop; empty while the
+ *     collection has documents but no active version
  * @param versionSwitches see {@link VersionSwitches}
  */
 public record CollectionInfo(
@@ -54,17 +56,20 @@ public record CollectionInfo(
     long droppedAt = 0;
     long switches = 0;
     boolean evicts = false;
+    boolean isStored = false;
     for (String id : versions.stream().map(CollectionVersion::collectionId).distinct().toList()) {
       long seq = transaction.catalog().removedUpTo().getOrDefault(id, 0L);
       droppedAt = Math.max(droppedAt, seq);
       switches += VersionSwitches.count(transaction.local(), id);
+      isStored |= !transaction.catalog().isRemoved(id);
       evicts |= seq > 0 && floors.containsKey(id); // only the floor outlasts a drop
     }
     List<Publication> publications = Publications.of(transaction.local(), name);
     CollectionVersion active = transaction.catalog().activeByName(name).orElse(null);
     if (active == null) {
+      String removals = isStored ? "" : droppedAt + ".0"; // an inactive collection was not dropped
       return new CollectionInfo(
-          name, false, evicts, hasLost, false, droppedAt + ".0", switches, publications);
+          name, false, evicts, hasLost || isStored, false, removals, switches, publications);
     }
     var records = new RetentionRecords(transaction, active);
     return new CollectionInfo(

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +108,57 @@ class SourceCopyTest extends SharedNode {
         .extracting(record -> (Struct) record.value())
         .extracting(event -> event.get("op") + " " + event.get("before") + " " + event.get("after"))
         .containsExactly("r null Struct{n=1}", "d Struct{n=1} null", "c null Struct{n=2}");
+
+    request("mutation { delete_$T(filter: {n: {_eq: 2}}) { n } }");
+    awaitColumn("n");
+    assertThat(source.committed().subList(1, source.committed().size()))
+        .as("only the delete and the tombstone of a document that can return have a position")
+        .extracting(record -> header(record, "defradb.asOf").equals(header(record, "defradb.seq")))
+        .containsExactly(true, true, false, false, false);
+  }
+
+  private static String header(SourceRecord record, String name) {
+    Header header = record.headers().lastWithName(name);
+    return header == null ? "" : header.value().toString();
+  }
+
+  @Test
+  void givenATruncatedCollection_whenItIsInactiveForAWhile_thenItsRowsStay() {
+    addSchema("type $T { n: Int }");
+    create(1);
+    call("POST", "/collections/" + name + "/truncate?force=true", "");
+    create(2);
+    startSource("");
+    awaitColumn("n", "2");
+    String version = activeVersion();
+
+    call(
+        "PATCH",
+        "/collections",
+        "\"[{'op':'replace','path':'/%s/IsActive','value':false}]\""
+            .formatted(version)
+            .replace("'", "\\\""));
+    assertThat(state().path("removals").asText()).isEmpty();
+    assertThat(state().path("hidesDocuments").asBoolean()).isTrue();
+    source.kill(); // a new task examines the collection at once
+    turnUntil(() -> true);
+
+    call("POST", "/schema/default", version);
+    create(3);
+    awaitColumn("n", "2", "3");
+    assertThat(copy().ends()).isEmpty();
+  }
+
+  @Test
+  void givenAMissingCollection_whenAnotherIsTruncated_thenItsRowsAreRemoved() {
+    publish("n: Int", "", 1);
+    call("POST", "/collections/" + name + "/truncate?force=true", "");
+
+    source.reconfigure(Map.of("collection.include.list", name + ",Missing"));
+
+    awaitColumn("n");
+    create(2);
+    awaitColumn("n", "2");
   }
 
   @Test
