@@ -19,7 +19,7 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
     replacingFeeds = Set.copyOf(replacingFeeds);
   }
 
-  /** What happens to a change. */
+  /** The outcome of a change under this rule. */
   enum Verdict {
     APPLIED,
     /** The change was made before the current feed began, which has replaced its feed. */

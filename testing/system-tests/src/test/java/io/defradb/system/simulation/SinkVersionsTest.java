@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With a version field, a document does not depend on the order in which its records arrive. */
+/** A version field makes a document independent of the order in which its records arrive. */
 class SinkVersionsTest extends SharedNode {
   private static final String KEY = "{'id':1}";
   private static final String VERSIONED = "version.field=v;delete.enabled=true";
