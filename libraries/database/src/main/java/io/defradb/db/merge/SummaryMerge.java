@@ -61,9 +61,6 @@ final class SummaryMerge {
   /** Far above any real height, which a summary cannot prove, and far below an overflow. */
   private static final long HEIGHT_MAX = 1L << 48;
 
-  /** Maximum number of commits whose parents are compared with the heads. */
-  private static final int SEARCHED_MAX = 4_096;
-
   private final BlockMerger merger;
   private final CommitReader reader;
   private final LocalState local;
@@ -118,13 +115,8 @@ final class SummaryMerge {
     endEviction();
     SummarizedState own = ownState(cut);
     SummarizedState theirs = theirState();
-    Set<Cid> ancestors =
-        ancestors(Stream.concat(own.heads().stream(), theirs.heads().stream()).toList());
-    List<Head> heads = new ArrayList<>(notBelow(own, theirs, ancestors));
+    List<Head> heads = new SummarizedHeads(source, this::signer).merge(own, theirs);
     boolean isConcurrent = !theirs.heads().containsAll(heads);
-    notBelow(theirs, own, ancestors).stream()
-        .filter(head -> !heads.contains(head))
-        .forEach(heads::add);
     List<PlannedCommit> commits = select(own, heads);
     Map<String, CounterSum> sums = mergeSums(own, theirs, onInexact);
     List<String> changed =
@@ -287,46 +279,6 @@ final class SummaryMerge {
     return Objects.requireNonNullElse(context.signer(commit, source.requireBlock(commit)), "");
   }
 
-  /** Returns the parents that the available commits name, down to the lowest of some heads. */
-  private Set<Cid> ancestors(List<Head> heads) {
-    long lowest = heads.stream().mapToLong(Head::height).min().orElse(0);
-    Set<Cid> found = new HashSet<>();
-    Deque<Cid> open = new ArrayDeque<>(heads.stream().map(Head::cid).toList());
-    for (int i = 0; i < SEARCHED_MAX && !open.isEmpty(); i++) {
-      Block commit = source.block(open.remove());
-      if (commit != null && commit.delta().priority() > lowest) {
-        commit.heads().stream().filter(found::add).forEach(open::add);
-      }
-    }
-    return found;
-  }
-
-  /** Returns the heads of one state that stay heads. A deletion always does. */
-  private List<Head> notBelow(SummarizedState state, SummarizedState other, Set<Cid> ancestors) {
-    List<Head> heads = new ArrayList<>();
-    for (Head head : state.heads()) {
-      Block commit = source.requireBlock(head.cid());
-      Map<Cid, Delta.Counter> increments = new TreeMap<>();
-      for (DagLink link : commit.links()) {
-        Block change = source.block(link.cid());
-        if (change != null && change.delta() instanceof Delta.Counter delta) {
-          increments.put(link.cid(), delta);
-        }
-      }
-      boolean isBelow =
-          ancestors.contains(head.cid())
-              || other.isAbove(head, signer(head.cid()), increments, state);
-      if (isDelete(commit) || !isBelow) {
-        heads.add(head);
-      }
-    }
-    return heads;
-  }
-
-  private static boolean isDelete(Block commit) {
-    return commit.delta() instanceof Delta.Composite delta && delta.isDelete();
-  }
-
   /** Returns the commits to apply, the lowest first and deletions last. */
   private List<PlannedCommit> select(SummarizedState own, List<Head> heads) {
     Set<Cid> descendants = new HashSet<>(new HeadSet(own.heads()).cids());
@@ -340,7 +292,8 @@ final class SummaryMerge {
         .distinct()
         .map(this::head)
         .sorted(
-            Comparator.comparing((Head head) -> isDelete(source.requireBlock(head.cid())))
+            Comparator.comparing(
+                    (Head head) -> SummarizedHeads.isDelete(source.requireBlock(head.cid())))
                 .thenComparingLong(Head::height)
                 .thenComparing(Head::cid))
         .filter(
@@ -420,7 +373,8 @@ final class SummaryMerge {
   /** Applies the commits. The counters get their totals with the last one that is no deletion. */
   private void apply(
       List<PlannedCommit> commits, Map<String, CounterSum> sums, boolean isConcurrent) {
-    long updates = commits.stream().filter(commit -> !isDelete(commit.block())).count();
+    long updates =
+        commits.stream().filter(commit -> !SummarizedHeads.isDelete(commit.block())).count();
     if (updates == 0 && !record.heads().isEmpty()) {
       Cid tip = record.heads().get(0).cid();
       for (String name : sums.keySet()) {

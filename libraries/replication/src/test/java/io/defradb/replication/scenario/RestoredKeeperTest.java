@@ -310,6 +310,29 @@ class RestoredKeeperTest extends RetentionNodes {
   }
 
   @Test
+  void givenASummaryThatClaimsASuccessorOfItsOwnHead_thenThatHeadRemains() {
+    run(5);
+    hub.kill();
+    writeNotes(edge, 3);
+    Cid edgeHead = edge.replica().tips().keySet().iterator().next();
+    edge.kill();
+    hub.start();
+    increment(hub, docId, 1);
+    Cid increment = hub.replica().tips().keySet().iterator().next();
+    write(hub, "{\"note\":\"lost a merge\"}");
+    Cid loser = hub.replica().tips().keySet().iterator().next();
+    edge.start();
+    Map<Cid, Bytes> blocks = new HashMap<>(edge.replica().below(edgeHead));
+    blocks.put(edgeHead, edge.replica().raw(edgeHead));
+    List<Cid> heads = List.of(edgeHead, increment);
+    var summary = new DocumentSummary(true, heads, Map.of(), heads, List.of(), Map.of(loser, 3L));
+
+    mergeAtHub(READING, docId, summary, blocks, new ArrayList<>());
+
+    assertThat(hub.replica().tips().keySet()).containsExactlyInAnyOrderElementsOf(heads);
+  }
+
+  @Test
   void givenASummaryWhoseHeadIsACutParent_thenItBecomesNoHeadAgain() {
     SimulatedDisk.Copy copy = backUp();
     SimulatedNode other = node("other", true, SimulatedNode.Proof.SIGNED);
@@ -692,9 +715,14 @@ class RestoredKeeperTest extends RetentionNodes {
     try (Transaction transaction =
         hub.replica().database().begin(new Origin.Remote(edge.id().toString()))) {
       CollectionVersion collection = transaction.catalog().requireByName(type);
-      return transaction
-          .merger()
-          .mergeSummary(collection, document, summary, blocks, admission, () -> {});
+      MergeOutcome outcome =
+          transaction
+              .merger()
+              .mergeSummary(collection, document, summary, blocks, admission, () -> {});
+      if (outcome instanceof MergeOutcome.Applied) {
+        transaction.commit();
+      }
+      return outcome;
     }
   }
 }
