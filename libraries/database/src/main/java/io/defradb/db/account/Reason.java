@@ -87,6 +87,11 @@ public enum Reason {
       State.LOST,
       "A peer has evicted the documents before this node had fetched their last changes, so this"
           + " node lacks them or shows an older state. Take them from Kafka or the peer's keepers."),
+  OUTDATED_BY_EVICTION(
+      State.LOST,
+      "A peer has changed and evicted the documents while this node was away, so this node shows an"
+          + " older state. Only Kafka has the changes. Truncate the collection here, and let the peer"
+          + " keep documents for longer than any outage."),
   PARTLY_RETURNED(
       State.WITHHELD,
       "Only a part of the history of these evicted documents has returned, so they show an older"

@@ -63,7 +63,7 @@ record RetentionChanges(List<RetentionRule> before) {
             collection ->
                 "Hubs evict "
                     + collection
-                    + ", which flows down. A device that is offline until the eviction misses the changes of a document, and its status does not show that. Keep the documents for longer than any outage.");
+                    + ", which flows down. A device that is offline until the eviction misses the changes of a document. Its status names its outdated copies, but not the new documents that it has missed. Keep the documents for longer than any outage.");
   }
 
   private static Stream<String> confirmedByOneHub(Layout layout) {

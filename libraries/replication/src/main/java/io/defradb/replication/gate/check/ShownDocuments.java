@@ -119,6 +119,9 @@ final class ShownDocuments {
             entry -> mayKnow(entry) || view.mayConfirm(collection, entry),
             view.mayKnowRemoved(collection, docId));
     List<Cid> heads = shownHeads(docId, copy);
+    if (heads.isEmpty() && hasEvictedOthers(named, copy)) {
+      return new State(holding, Presence.EVICTED, List.of(), false, false, true, age);
+    }
     if (holding == Holding.ALL
         && !named.heads().isEmpty()
         && (heads.isEmpty() || new ChainHeads(docId, heads).equals(named))) {
@@ -150,6 +153,19 @@ final class ShownDocuments {
         && !sent.contains(docId)
         && listing.isVisible().test(docId)
         && named.heads().stream().anyMatch(head -> sent.containsVersion(docId, head));
+  }
+
+  /**
+   * Returns whether only Kafka has a state of a document other than the one that the peer names. No
+   * filter can be tested on that state, so its heads stay hidden.
+   */
+  private boolean hasEvictedOthers(ChainHeads named, Copy copy) {
+    return copy.isInKafka()
+        && !named.heads().isEmpty()
+        && !named.heads().containsAll(copy.heads())
+        && !wanted.equals(Scope.EMPTY)
+        && !sent.equals(Scope.EMPTY)
+        && view.mayKnowRemoved(collection, named.docId());
   }
 
   private List<Cid> shownHeads(DocId docId, Copy copy) {

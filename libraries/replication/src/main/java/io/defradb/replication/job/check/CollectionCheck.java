@@ -2,6 +2,7 @@ package io.defradb.replication.job.check;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
@@ -65,7 +66,12 @@ final class CollectionCheck {
   private Set<DocId> listedByPeer = Set.of();
 
   private final ReportedDocuments unreturned = new ReportedDocuments(Reason.RETURN_REJECTED);
-  private final ReportedDocuments outdated = new ReportedDocuments(Reason.MISSED_MOVE);
+  private final ReportedDocuments moved = new ReportedDocuments(Reason.MISSED_MOVE);
+  private final ReportedDocuments outdated = new ReportedDocuments(Reason.OUTDATED_BY_EVICTION);
+
+  /** The documents that the account has already, because their changes were listed and evicted. */
+  private Set<DocId> knownEvicted = Set.of();
+
   private long documents;
   private long named;
   private boolean hasNewLoss;
@@ -159,6 +165,8 @@ final class CollectionCheck {
     Transaction transaction = view.transaction();
     OwnDocuments own = own(view);
     Copy.unmarkedUntil(transaction, collection).ifPresent(this::noteUnmarked);
+    knownEvicted =
+        Set.copyOf(new AccountStore(transaction).named(Reason.SENDER_EVICTED, collection.name()));
     unapplied =
         new UnappliedChanges(transaction, collection, view.isOnHub())
             .find(peerProblems, own::contains);
@@ -348,6 +356,9 @@ final class CollectionCheck {
       unreturned.add(verdict.docId());
     }
     if (verdict.hasMissedMove()) {
+      moved.add(verdict.docId());
+    }
+    if (verdict.hasMissedEvicted() && !knownEvicted.contains(verdict.docId())) {
       outdated.add(verdict.docId());
     }
     Finding notShown = unapplied.remove(finding.docId());
@@ -368,7 +379,7 @@ final class CollectionCheck {
     if (hasNewLoss) {
       context.auditKeepers().run();
     }
-    for (ReportedDocuments found : List.of(unreturned, outdated)) {
+    for (ReportedDocuments found : List.of(unreturned, moved, outdated)) {
       if (expected.isFlow()
           && (mode == Mode.HEAL
               || mode == Mode.REPAIR

@@ -35,6 +35,10 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
     }
   }
 
+  /** The lack of a stored copy whose later changes only Kafka has. */
+  private static final Lack OUTDATED =
+      new Lack(Kind.DIFFERENT, Reason.OUTDATED_BY_EVICTION.remedy());
+
   /** The node that has commits. */
   private record Sender(
       Presence presence, boolean isUnderway, boolean isInKafka, long ageSeconds) {}
@@ -85,6 +89,9 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
                     own.ageSeconds()),
                 new Receiver(theirs.presence(), theirHolding, theirUnmarkedSeconds))
             : null;
+    if (isOutdated(own, theirs, ownHolding)) {
+      return new Verdict(own, theirs, unlessExplained(there, OUTDATED), OUTDATED);
+    }
     boolean isAnnounced = isUsed && theirs.ageSeconds() <= OVERDUE_SECONDS;
     Lack here =
         theirs.isSelected() || own.isReceived() || isUsed
@@ -98,6 +105,22 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
             : null;
     // The older heads of a node that lacks commits are likely to be in the other's removed history.
     return new Verdict(own, theirs, unlessExplained(there, here), unlessExplained(here, there));
+  }
+
+  /**
+   * Returns whether the peer has evicted changes that a received copy lacks. A peer that hides the
+   * heads of its marker has had this copy, unless the copy has changed after the eviction.
+   */
+  private static boolean isOutdated(Own own, Inquiry.State theirs, Holding ownHolding) {
+    if (!own.isReceived() || !theirs.isInKafka()) {
+      return false;
+    }
+    if (!theirs.heads().isEmpty()) {
+      return ownHolding == Holding.NOT_ALL;
+    }
+    return own.isComplete()
+        && own.stage() == Transit.Stage.DONE
+        && (theirs.holding() == Holding.ALL || own.ageSeconds() >= theirs.ageSeconds());
   }
 
   private static @Nullable Lack unlessExplained(@Nullable Lack lack, @Nullable Lack other) {
@@ -184,6 +207,11 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
   /** Returns whether this node shows a document in its filter that has left it at the peer. */
   boolean hasMissedMove() {
     return own.isReceived() && theirs.equals(Inquiry.State.MOVED_OUT);
+  }
+
+  /** Returns whether this node shows a state whose later changes the peer has evicted. */
+  boolean hasMissedEvicted() {
+    return OUTDATED.equals(here);
   }
 
   /** A merge finds out whether commits belong to a cut history, so these are transferred, too. */

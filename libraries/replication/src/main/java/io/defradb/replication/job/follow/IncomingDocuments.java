@@ -137,7 +137,13 @@ public final class IncomingDocuments {
             .toList();
     if (!lost.isEmpty()) {
       ConflictRetry.OWN.commit(
-          database, it -> new AccountStore(it).add(Reason.SENDER_EVICTED, collection.name(), lost));
+          database,
+          it -> {
+            var account = new AccountStore(it);
+            account.resolve(
+                Reason.OUTDATED_BY_EVICTION, collection.name(), lost); // counts each once
+            account.add(Reason.SENDER_EVICTED, collection.name(), lost);
+          });
     }
     for (DocId docId : failedDocuments(collection)) {
       ChainHeads chain = chains.get(docId);
