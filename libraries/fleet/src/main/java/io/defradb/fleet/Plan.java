@@ -1,6 +1,7 @@
 package io.defradb.fleet;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The changes that lead from a fleet's description to the next description.
@@ -32,5 +33,15 @@ public record Plan(
   /** Returns the same plan with what it strands. */
   public Plan with(List<Stranding> found) {
     return new Plan(fleet, number, steps, found, warnings);
+  }
+
+  /** Returns the same plan with further warnings. */
+  public Plan withWarnings(List<String> further) {
+    return new Plan(
+        fleet,
+        number,
+        steps,
+        strandings,
+        Stream.concat(warnings.stream(), further.stream()).toList());
   }
 }

@@ -15,6 +15,7 @@ import io.defradb.fleet.Plan;
 import io.defradb.fleet.Stranding;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Hub;
+import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Roster;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.signed.Charter;
@@ -68,8 +69,17 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     Rollout.Prepared prepared =
         member.rollout.prepare(yaml, state.description().orElseThrow(), number, caller);
     Displacements.requireHubs(state.charter(), prepared.next());
-    return new Rollout.Prepared(
-        prepared.plan().with(strandings(state).ofDescription(prepared.next())), prepared.next());
+    List<Member> devices =
+        member.membership.registry().all().stream()
+            .map(RegisteredDevice::member)
+            .filter(device -> !state.isRevoked(device.peer()))
+            .toList();
+    Plan plan =
+        prepared
+            .plan()
+            .with(strandings(state).ofDescription(prepared.next(), devices))
+            .withWarnings(UnfitDevices.warnings(prepared.next(), devices));
+    return new Rollout.Prepared(plan, prepared.next());
   }
 
   private Strandings strandings(FleetState state) {

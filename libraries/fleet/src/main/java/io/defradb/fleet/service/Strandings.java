@@ -132,14 +132,11 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   }
 
   /** Returns what the next description strands, the known strandings first. */
-  List<Stranding> ofDescription(Description next) {
+  List<Stranding> ofDescription(Description next, List<Member> devices) {
     Description current = state.description().orElseThrow();
     Map<Member, String> effects = new HashMap<>();
-    for (RegisteredDevice device : member.membership.registry().all()) {
-      Member each = device.member();
-      if (!state.isRevoked(each.peer())) {
-        narrowed(current, each, next, each).ifPresent(effect -> effects.put(each, effect));
-      }
+    for (Member each : devices) {
+      narrowed(current, each, next, each).ifPresent(effect -> effects.put(each, effect));
     }
     return find(effects);
   }

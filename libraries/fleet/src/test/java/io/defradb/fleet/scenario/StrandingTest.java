@@ -60,6 +60,19 @@ class StrandingTest {
   }
 
   @Test
+  void givenAMisspelledLabel_whenTheFileIsPlanned_thenAWarningNamesTheDevices() {
+    fleet.join("pump", "", NORTH);
+    fleet.join("valve", "", SOUTH);
+
+    assertThat(hub.fleet().plan(YAML, Principal.NODE).warnings()).isEmpty();
+    assertThat(
+            hub.fleet().plan(YAML.replace("label.site", "label.stie"), Principal.NODE).warnings())
+        .singleElement()
+        .asString()
+        .contains("pump (devices: 2)", "the label stie is missing");
+  }
+
+  @Test
   void givenAKnownBacklog_whenAnOperationWouldStrandIt_thenNothingChangesUntilItHasArrived() {
     joinWithBacklog();
     String narrower = YAML.replace("${label.site}", "${label.site} and value < 5");
