@@ -12,6 +12,10 @@ import java.util.Optional;
  * be modified after they were passed to the store or returned by it. Thread-safe.
  */
 public interface KeyValueStore extends AutoCloseable {
+  /**
+   * The message of a write that fails because the disk is full. Peers recognize the cause by it.
+   */
+  String FULL_DISK = "no space left on device";
 
   /** Failures that an acknowledged write survives. OS: a process crash; SYNC: a power cut, too. */
   enum Durability {

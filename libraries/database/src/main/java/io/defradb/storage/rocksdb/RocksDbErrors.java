@@ -2,6 +2,7 @@ package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.storage.KeyValueStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -15,8 +16,6 @@ import org.rocksdb.Status;
  * corrupt or locked.
  */
 final class RocksDbErrors {
-  static final String FULL = "no space left on device";
-
   /** Reasons for which an intact file cannot be used. RocksDB calls some of them corruption. */
   private static final List<String> INACCESSIBLE =
       List.of(
@@ -31,7 +30,7 @@ final class RocksDbErrors {
     String detail = String.valueOf(failure.getMessage());
     Status status = failure.getStatus();
     if (status != null && status.getSubCode() == Status.SubCode.NoSpace || isFull(detail)) {
-      return new DefraException(ErrorCode.STORAGE_FULL, FULL, failure);
+      return new DefraException(ErrorCode.STORAGE_FULL, KeyValueStore.FULL_DISK, failure);
     }
     if (hasCode(failure, Status.Code.Corruption)
         && INACCESSIBLE.stream().noneMatch(detail::contains)) {
@@ -44,7 +43,7 @@ final class RocksDbErrors {
   /** Converts the failure of a file operation in the store's directory. */
   static DefraException translate(String text, Path directory, IOException failure) {
     return isFull(String.valueOf(failure.getMessage()))
-        ? new DefraException(ErrorCode.STORAGE_FULL, FULL, failure)
+        ? new DefraException(ErrorCode.STORAGE_FULL, KeyValueStore.FULL_DISK, failure)
         : new DefraException(
             ErrorCode.STORAGE_FAILED, text, "Directory", directory, "Cause", failure);
   }

@@ -2,6 +2,7 @@ package io.defradb.storage.rocksdb;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.storage.KeyValueStore;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -59,6 +60,6 @@ final class SpaceGuard {
     }
     bytesUntilCheck.set(0);
     return new DefraException(
-        ErrorCode.STORAGE_FULL, RocksDbErrors.FULL, "Usable", usable, "Reserve", reserveBytes);
+        ErrorCode.STORAGE_FULL, KeyValueStore.FULL_DISK, "Usable", usable, "Reserve", reserveBytes);
   }
 }

@@ -160,7 +160,7 @@ final class HubSession implements FollowerListener {
   }
 
   List<SyncProblem> problems() {
-    return isStalled()
+    return watch.isSilent()
         ? List.of(
             describer.of(Problem.Cause.UNREACHABLE.label(), "", "", "the hub does not respond"))
         : problems;

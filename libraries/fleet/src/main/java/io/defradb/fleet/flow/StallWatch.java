@@ -1,11 +1,11 @@
 package io.defradb.fleet.flow;
 
-import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ProgressTimeout;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.replication.gate.changes.PullRequest;
+import io.defradb.replication.gate.problem.PushFailures;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.pull.PullClient;
 import io.defradb.replication.service.LinkServices;
@@ -14,11 +14,10 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schedule.TaskScope;
 import java.time.Duration;
-import java.util.random.RandomGenerator;
 
 /**
- * Finds out within seconds that a hub has stopped responding while pushes wait for it. It sends
- * nothing while the member is idle. Used in its scope only.
+ * Finds out within seconds that a hub has stopped responding while pushes wait for it, or rejects
+ * them because its disk is full. It sends nothing while the member is idle. Used in its scope only.
  */
 final class StallWatch {
   private static final Duration SILENCE = Duration.ofSeconds(2);
@@ -33,14 +32,20 @@ final class StallWatch {
   private static final Backoff PATIENCE =
       Backoff.of(Duration.ofSeconds(30), Duration.ofMinutes(2), Duration.ofMinutes(5));
 
-  private final RandomGenerator random;
-  private final Database database;
+  /**
+   * A hub whose disk is full gets this time to free space, unless another hub has stalled before.
+   */
+  private static final Duration FULL_TIME = Duration.ofSeconds(10);
+
+  private final LinkServices services;
   private final TaskScope scope;
   private final Connection connection;
   private final Runnable onChange;
   private final Task task;
   private boolean isProbing;
-  private boolean isStalled;
+  private boolean isSilent;
+  private boolean isFull;
+  private boolean isWaitingForSpace;
   private int earlierStalls;
 
   /** {@code earlierStalls} is the {@link #stalls} of the watch that this one replaces, or 0. */
@@ -50,8 +55,7 @@ final class StallWatch {
       Connection connection,
       int earlierStalls,
       Runnable onChange) {
-    this.random = services.random();
-    this.database = services.database();
+    this.services = services;
     this.earlierStalls = earlierStalls;
     this.scope = scope;
     this.connection = connection;
@@ -59,13 +63,18 @@ final class StallWatch {
     this.task = scope.task(PROBES, this::watch);
   }
 
+  /** Returns whether another hub would be better. */
   boolean isStalled() {
-    return isStalled;
+    return isSilent || isFull;
+  }
+
+  boolean isSilent() {
+    return isSilent;
   }
 
   /** Counts the hubs that have stalled since the member last had no backlog. */
   int stalls() {
-    return earlierStalls + (isStalled ? 1 : 0);
+    return earlierStalls + (isStalled() ? 1 : 0);
   }
 
   /** Starts to watch, because there may be something to push. */
@@ -75,19 +84,21 @@ final class StallWatch {
   }
 
   private Outcome watch() {
-    try (Transaction transaction = database.begin(true)) {
+    try (Transaction transaction = services.database().begin(true)) {
       if (!new PushProgress(transaction, connection.remotePeer()).isBehind()) {
         earlierStalls = 0;
+        watchDisk(false);
         return Outcome.DONE;
       }
     }
+    watchDisk(hasFullDisk());
     if (isProbing || connection.sinceProgress().compareTo(SILENCE) < 0) {
       return new Outcome.Repeat(SILENCE);
     }
     isProbing = true;
-    Duration limit = earlierStalls == 0 ? RESPONSE_TIME : PATIENCE.delay(earlierStalls - 1, random);
     EventLoop.Timer late =
-        ProgressTimeout.start(connection, limit, () -> scope.execute(this::update));
+        ProgressTimeout.start(
+            connection, patience(RESPONSE_TIME), () -> scope.execute(this::update));
     scope.after(
         new PullClient(connection).check(PullRequest.Check.EMPTY),
         result -> {
@@ -98,9 +109,34 @@ final class StallWatch {
     return Outcome.RETRY;
   }
 
+  private Duration patience(Duration atFirst) {
+    return earlierStalls == 0 ? atFirst : PATIENCE.delay(earlierStalls - 1, services.random());
+  }
+
+  private void watchDisk(boolean isRejecting) {
+    if (isRejecting && !isFull && !isWaitingForSpace) {
+      isWaitingForSpace = true;
+      scope.schedule(
+          patience(FULL_TIME),
+          () -> {
+            isFull = hasFullDisk();
+            isWaitingForSpace = false;
+            onChange.run();
+          });
+    } else if (!isRejecting && isFull) {
+      isFull = false;
+      onChange.run();
+    }
+  }
+
+  private boolean hasFullDisk() {
+    return services.pushProblems(connection.remotePeer()).stream()
+        .anyMatch(PushFailures::isFullDisk);
+  }
+
   private void update() {
-    if (isStalled != isProbing) {
-      isStalled = isProbing;
+    if (isSilent != isProbing) {
+      isSilent = isProbing;
       onChange.run();
     }
   }

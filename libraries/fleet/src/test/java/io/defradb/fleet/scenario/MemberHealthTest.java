@@ -42,6 +42,34 @@ class MemberHealthTest {
   }
 
   @Test
+  void givenTwoHubs_whenTheDiskOfTheDevicesHubIsFull_thenItDeliversToTheOtherHub() {
+    var two = new SimulatedFleet(1, YAML.replace("hub-a}", "hub-a}, {name: hub-b}"), true);
+    SimulatedMember hubB = two.joinHub("hub-b");
+    SimulatedMember valve = two.join("valve", "", Map.of());
+    two.run(Duration.ofMinutes(2));
+    boolean usesFirst =
+        SimulatedFleet.find(valve, "valve")
+            .orElseThrow()
+            .report()
+            .account()
+            .source()
+            .equals("hub-a");
+    SimulatedMember full = usesFirst ? two.hub : hubB;
+    SimulatedMember healthy = usesFirst ? hubB : two.hub;
+
+    full.disk().setFull(true);
+    for (int i = 1; i <= 3; i++) { // the device returns to its preferred hub in between
+      valve.replica().create("Reading", "{\"text\":\"" + i + "\"}", EncryptionChoice.NONE);
+      two.run(Duration.ofMinutes(1));
+      assertThat(healthy.replica().state().get("Reading")).hasSize(i);
+    }
+
+    full.disk().setFull(false);
+    two.await("the hubs agree", () -> full.replica().state().equals(healthy.replica().state()));
+    two.awaitState(healthy, "valve", MemberStatus.State.OK);
+  }
+
+  @Test
   void givenABacklog_whenTheClockIsSetBack_thenItIsOverdue() {
     fleet.run(Duration.ofSeconds(40));
     for (int i = 0; i < 600; i++) {

@@ -83,7 +83,7 @@ public final class SimulatedDisk {
       @Override
       public Optional<DefraException> failure() {
         return isFull
-            ? Optional.of(new DefraException(ErrorCode.STORAGE_FULL, "the disk is full"))
+            ? Optional.of(new DefraException(ErrorCode.STORAGE_FULL, FULL_DISK))
             : Optional.empty();
       }
 

@@ -7,6 +7,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.transport.LinkException;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
+import io.defradb.storage.KeyValueStore;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -49,6 +50,12 @@ public final class PushFailures {
     }
     return Problem.ofConnection(
         text.contains("ipld: could not find") ? Cause.MISSING_BLOCKS : Cause.PUSH_FAILED, text);
+  }
+
+  /** Returns whether a push has failed because the receiver's disk is full. */
+  public static boolean isFullDisk(Problem problem) {
+    return problem.cause() == Cause.PUSH_FAILED
+        && problem.detail().contains(KeyValueStore.FULL_DISK);
   }
 
   /** Returns the problem of a failure that stops all pushes to a peer. */
