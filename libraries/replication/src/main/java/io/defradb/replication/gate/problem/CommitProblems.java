@@ -298,7 +298,7 @@ public record CommitProblems(
               conflict.field(),
               conflict.other(),
               "the write did not win: the receiving node shows the value of a concurrent commit."
-                  + " Fetch the document with `p2p document sync` and write again"));
+                  + " Fetch the document with `p2p document sync` and write again. If its type only flows up, write the value at a hub"));
     }
   }
 

@@ -198,7 +198,7 @@ public record SignedHeads(
   private void warnOfLostWrite(PeerId peer, SentCommit head) {
     String detail =
         "a write may not have won: the peer has a higher concurrent commit. Fetch the document with"
-            + " `p2p document sync` and write again";
+            + " `p2p document sync` and write again. If its type only flows up, write the value at a hub";
     String commit = head.cid().toString();
     replicators.warn(
         peer,
