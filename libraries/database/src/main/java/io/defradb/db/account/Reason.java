@@ -22,6 +22,10 @@ public enum Reason {
       State.WITHHELD,
       "This node does not send the type. In a fleet, add a flow up for its role, with the right to"
           + " write, and give the member the labels that the filter uses. In a sync, push the type."),
+  OTHER_GROUP(
+      State.WITHHELD,
+      "The documents flow down only to devices of another group of hubs, and groups exchange no"
+          + " documents. Write them at a hub of that group, and delete them here."),
   REJECTED(
       State.WITHHELD,
       "The receiver rejects the changes. Grant their author the right there, or move the documents"
@@ -110,6 +114,11 @@ public enum Reason {
       "The documents have left this device's filter by concurrent changes that its hub cannot send,"
           + " so the device shows an older state. Truncate the collection on the device, and run"
           + " `defradb fleet check --repair`."),
+  HIDDEN_BY_OWN_CHANGE(
+      State.LOST,
+      "This node does not show received changes, because they have lost against its own changes or"
+          + " deletions, which it does not send. Truncate the collection here and run `defradb fleet"
+          + " check --repair`, or add a flow up."),
   REVOKED(
       State.WITHHELD,
       "This member was revoked, so no hub of its fleet accepts its changes. Export the documents"

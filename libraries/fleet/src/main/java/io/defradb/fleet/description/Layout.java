@@ -38,4 +38,9 @@ public record Layout(
     return new Layout(
         name, hubs, groups, roles, flows, rules, peers, signsWholeCommits, movedTypes);
   }
+
+  /** Returns whether the hubs are divided into groups, which exchange no documents. */
+  public boolean hasSeveralGroups() {
+    return hubs.stream().map(Hub::group).distinct().count() > 1;
+  }
 }

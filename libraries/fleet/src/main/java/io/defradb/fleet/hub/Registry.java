@@ -88,6 +88,14 @@ public final class Registry {
     return devices.values();
   }
 
+  /** Returns the devices that are not revoked. */
+  public List<Member> devices(FleetState state) {
+    return all().stream()
+        .map(RegisteredDevice::member)
+        .filter(device -> !state.isRevoked(device.peer()))
+        .toList();
+  }
+
   public Optional<MemberHistory> history(PeerId peer) {
     return Optional.ofNullable(histories.get(peer));
   }

@@ -97,6 +97,7 @@ public record Rollout(Database database, boolean movesDocuments) {
         new RetentionChanges(current == null ? List.of() : current.layout().retention());
     Layout layout = retention.withDefaults(file.layout());
     List<String> warnings = new ArrayList<>(RetentionChanges.warnings(layout));
+    warnings.addAll(FlowWarnings.of(layout));
     Definitions before = current == null ? Definitions.NONE : current.definitions();
     try (Transaction transaction = database.begin(false)) {
       Catalog catalog = transaction.catalog();

@@ -63,6 +63,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   private final AtomicBoolean isActive = new AtomicBoolean();
   private final Task updates;
   private final Task ticks;
+  private final Task groupChecks;
   private final CompletableFuture<Void> described = new CompletableFuture<>();
   private volatile @Nullable Joining joining;
   private volatile Runnable onUpdate = () -> {};
@@ -117,6 +118,14 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     updates =
         links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
     ticks = links.scheduler().periodic("Checking the fleet's connections", TICK, this::tick);
+    var otherGroups = new OtherGroupWrites(links, membership.registry());
+    groupChecks =
+        links
+            .scheduler()
+            .periodic(
+                "Looking for writes to other groups",
+                TICK,
+                () -> asHub().ifPresent(otherGroups::update));
     links.onSigners(signers -> asHub().ifPresent(state -> notifySuccessors(state, signers)));
     records.setArbiter(displacements);
     records.onChange(this::recordsChanged);
@@ -152,9 +161,14 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
       links.host().listen(this);
       hello.recheck();
       if (isStarted) {
-        ticks.request(TICK);
+        startTicks();
       }
     }
+  }
+
+  private void startTicks() {
+    ticks.request(TICK);
+    groupChecks.request(TICK);
   }
 
   /** Prepares to redeem a token at {@link #start}; see {@link FleetServices#join}. */
@@ -181,7 +195,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
       Optional.ofNullable(joining).ifPresent(Joining::dialNow);
       rejoining.start();
       queueUpdate();
-      ticks.request(TICK);
+      startTicks();
     }
   }
 
@@ -301,6 +315,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   public void close() {
     updates.close();
     ticks.close();
+    groupChecks.close();
     lateContacts.close();
     rejoining.close();
     Optional.ofNullable(joining).ifPresent(attempt -> attempt.admitted().cancel(false));

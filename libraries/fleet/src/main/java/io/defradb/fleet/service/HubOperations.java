@@ -15,7 +15,6 @@ import io.defradb.fleet.Plan;
 import io.defradb.fleet.Stranding;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Hub;
-import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Roster;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.signed.Charter;
@@ -69,11 +68,7 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     Rollout.Prepared prepared =
         member.rollout.prepare(yaml, state.description().orElseThrow(), number, caller);
     Displacements.requireHubs(state.charter(), prepared.next());
-    List<Member> devices =
-        member.membership.registry().all().stream()
-            .map(RegisteredDevice::member)
-            .filter(device -> !state.isRevoked(device.peer()))
-            .toList();
+    List<Member> devices = member.membership.registry().devices(state);
     Plan plan =
         prepared
             .plan()

@@ -133,6 +133,29 @@ class RolloutTest {
         .allMatch(it -> it.startsWith("Hubs evict A"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "$label.site, 1",
+    "{label.site}, 1",
+    "label.site, 1",
+    "$(label.site), 1",
+    "$name, 1",
+    "${label.site}, 0",
+    "name, 0",
+    "relabel.txt, 0"
+  })
+  void givenAValueInAFilter_whenPrepared_thenThePlanWarnsOnlyOfAMistypedPlaceholder(
+      String value, int warnings) {
+    String yaml =
+        file("type A { site: String }")
+            + "flows: [{collection: A, direction: both, filter: {site: {_eq: '%s'}}}]"
+                .formatted(value);
+
+    assertThat(hub.prepare(yaml).plan().warnings())
+        .hasSize(warnings)
+        .allMatch(it -> it.contains("constant text"));
+  }
+
   @Test
   void givenManyRollouts_whenMembersApplyOnlyTheLast_thenTheyHaveTheTypesOfTheHub() {
     String b =

@@ -8,6 +8,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
@@ -753,11 +754,19 @@ class FleetCheckTest {
       panel.replica().update(NOTE, docId, "{\"name\":\"first\"}");
       panel.replica().update(NOTE, docId, "{\"name\":\"second\"}");
     }
-    settle();
+    fleet.run(Duration.ofMinutes(1)); // the first periodic check is over
     assertThat(check().result()).isEqualTo(FleetCheck.Result.EQUAL);
+    panel.replication().acknowledge(null, null);
 
     hub.replica().update(NOTE, docId, "{\"name\":\"of the hub\"}");
-    settle();
+    fleet.await(
+        "the account has the hidden change",
+        () ->
+            panel
+                .replication()
+                .account()
+                .entries()
+                .contains(AccountEntry.of(Reason.HIDDEN_BY_OWN_CHANGE, NOTE, 1, List.of(docId))));
     assertThat(report(repair(), "panel").findings())
         .singleElement()
         .matches(it -> it.kind() == CheckReport.Kind.UNAPPLIED && it.docId().equals(docId.text()));
@@ -765,5 +774,8 @@ class FleetCheckTest {
     lose(panel);
     assertThat(repair().result()).isEqualTo(FleetCheck.Result.EQUAL);
     assertThat(panel.replica().state()).isEqualTo(hub.replica().state());
+    assertThat(panel.replication().account().entries())
+        .extracting(AccountEntry::reason)
+        .containsExactly(Reason.DROPPED_UNCONFIRMED.label());
   }
 }

@@ -160,6 +160,12 @@ class FleetWriteFilterTest {
         .contains("from north", docId.text());
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"Pump", "Row"})
+  void givenAFilterThatMatchesNull_whenADocumentHasOnlyItsId_thenItIsAccepted(String type) {
+    awaitAccepted(create(north, type, "{'id':'bare'}"));
+  }
+
   /** An initial value of a counter gives the create a third commit. */
   @ParameterizedTest
   @ValueSource(strings = {"}", ",'runs':1}"})

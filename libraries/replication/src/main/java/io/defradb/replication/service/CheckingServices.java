@@ -12,6 +12,7 @@ final class CheckingServices {
   final FollowedPeers followed = new FollowedPeers();
   final PeerChecks checks;
   final PeerComparison comparison;
+  final SelfChecks selfChecks;
 
   CheckingServices(
       PeerContext context,
@@ -34,7 +35,7 @@ final class CheckingServices {
     checks = new PeerChecks(parts);
     comparison = new PeerComparison(parts, checks, receiving.headExchange);
     transport.protocols.serve(checks.server());
-    var selfChecks = new SelfChecks(parts, context.scheduler());
+    selfChecks = new SelfChecks(parts, context.scheduler());
     pushing.recovery.onFetched(selfChecks::checkSoon);
     selfChecks.start();
   }

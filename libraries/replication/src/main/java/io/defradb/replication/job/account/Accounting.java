@@ -46,6 +46,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -68,10 +69,12 @@ public final class Accounting implements DeliveryProgress {
   private final InstantSource clock;
 
   /** Guarded by this. */
-  private final WithheldWrites withheld = new WithheldWrites();
+  private final WithheldWrites withheld =
+      new WithheldWrites(peer -> this.onWithheldChanged.accept(peer));
 
   private volatile Function<Transaction, Optional<Destinations>> source = any -> Optional.empty();
   private volatile BooleanSupplier isRevoked = () -> false;
+  private volatile Consumer<PeerId> onWithheldChanged = peer -> {};
 
   public Accounting(Database database, FilterCompiler compiler, InstantSource clock) {
     this.database = database;
@@ -90,6 +93,14 @@ public final class Accounting implements DeliveryProgress {
   /** Lets a fleet say whether this node is revoked. Its backlog is then withheld, not pending. */
   public void followRevocation(BooleanSupplier condition) {
     isRevoked = condition;
+  }
+
+  /**
+   * Sets the listener for peers that change a withheld document, because the withheld write may
+   * hide such a change. It must not block.
+   */
+  public void onWithheldChanged(Consumer<PeerId> listener) {
+    onWithheldChanged = listener;
   }
 
   private Outbound outbound(Transaction transaction) {

@@ -30,10 +30,15 @@ public record Destinations(
 
   /**
    * The reasons that are no fault in a sync without a fleet. Its application has chosen the filters
-   * and directions itself, and learns of an edit that meets a deletion as a conflict.
+   * and directions itself, and learns of an edit that meets a deletion or an unsent edit as a
+   * conflict.
    */
   public static final Set<Reason> EXPECTED_BY_SYNC =
-      Set.of(Reason.OUTSIDE_FILTER, Reason.NO_FLOW, Reason.DELETED_DOCUMENT);
+      Set.of(
+          Reason.OUTSIDE_FILTER,
+          Reason.NO_FLOW,
+          Reason.DELETED_DOCUMENT,
+          Reason.HIDDEN_BY_OWN_CHANGE);
 
   public Destinations {
     pushed = Map.copyOf(pushed);

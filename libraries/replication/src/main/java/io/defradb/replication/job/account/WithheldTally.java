@@ -136,6 +136,10 @@ final class WithheldTally {
         .flatMap(docId -> rule.unsentCreation(docId).stream());
   }
 
+  boolean names(DocId docId) {
+    return groups.values().stream().anyMatch(group -> group.named.containsKey(docId));
+  }
+
   boolean hasUnnamed() {
     return groups.values().stream().anyMatch(group -> group.unnamed > 0);
   }

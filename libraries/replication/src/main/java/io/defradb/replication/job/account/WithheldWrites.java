@@ -4,13 +4,16 @@ import io.defradb.db.Transaction;
 import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LoggedCollection;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +28,13 @@ final class WithheldWrites {
   /** The tallies by collection ID. */
   private final Map<String, WithheldTally> tallies = new HashMap<>();
 
+  private final Consumer<PeerId> onReceived;
   private long roundsSinceRecount;
+
+  /** {@code onReceived} gets the sender of each commit that arrives for a withheld document. */
+  WithheldWrites(Consumer<PeerId> onReceived) {
+    this.onReceived = onReceived;
+  }
 
   /** Examines the new entries of the log, and returns the withheld writes. */
   List<DerivedEntry> update(Transaction transaction, List<WithheldRule> rules) {
@@ -129,6 +138,9 @@ final class WithheldWrites {
           String id = LoggedCollection.id(transaction, entry);
           Examination next = open.get(id);
           if (next != null && entry.seq() > next.tally.examinedSeq) {
+            if (entry.origin() instanceof Origin.Remote sender && next.tally.names(docId)) {
+              onReceived.accept(PeerId.parse(sender.peerId()));
+            }
             boolean isJudged = next.tally.examine(entry, docId, next.rule);
             next.tally.examinedSeq = isJudged ? entry.seq() : entry.seq() - 1;
             if (!isJudged) {

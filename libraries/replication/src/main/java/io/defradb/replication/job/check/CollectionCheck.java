@@ -1,6 +1,7 @@
 package io.defradb.replication.job.check;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,8 +68,7 @@ final class CollectionCheck {
   private Set<DocId> listedByPeer = Set.of();
 
   private final ReportedDocuments unreturned = new ReportedDocuments(Reason.RETURN_REJECTED);
-  private final ReportedDocuments moved = new ReportedDocuments(Reason.MISSED_MOVE);
-  private final ReportedDocuments outdated = new ReportedDocuments(Reason.OUTDATED_BY_EVICTION);
+  private final Map<Reason, ReportedDocuments> notShown = new EnumMap<>(Reason.class);
 
   /** The documents that the account has already, because their changes were listed and evicted. */
   private Set<DocId> knownEvicted = Set.of();
@@ -98,6 +99,8 @@ final class CollectionCheck {
     this.expected = expected;
     this.mode = options.mode();
     this.tally = new Tally(options.listedMax());
+    Stream.of(Reason.MISSED_MOVE, Reason.OUTDATED_BY_EVICTION, Reason.HIDDEN_BY_OWN_CHANGE)
+        .forEach(reason -> notShown.put(reason, new ReportedDocuments(reason)));
   }
 
   /** Returns the number of documents that were named to the peer, and will be named again. */
@@ -321,10 +324,7 @@ final class CollectionCheck {
             equal.own(),
             equal.theirs(),
             null,
-            new Verdict.Lack(
-                CheckReport.Kind.UNAPPLIED,
-                "a change or deletion that this device has made outside its flows hides it. Truncate"
-                    + " the collection on the device, or add a flow up"))
+            new Verdict.Lack(CheckReport.Kind.UNAPPLIED, Reason.HIDDEN_BY_OWN_CHANGE))
         : equal;
   }
 
@@ -355,14 +355,13 @@ final class CollectionCheck {
     if (verdict.isUnsent() && verdict.there() != null && verdict.there().kind().isDifference()) {
       unreturned.add(verdict.docId());
     }
-    if (verdict.hasMissedMove()) {
-      moved.add(verdict.docId());
+    Reason reason = verdict.ownReason();
+    if (reason != null
+        && (reason != Reason.OUTDATED_BY_EVICTION || !knownEvicted.contains(verdict.docId()))) {
+      Objects.requireNonNull(notShown.get(reason)).add(verdict.docId());
     }
-    if (verdict.hasMissedEvicted() && !knownEvicted.contains(verdict.docId())) {
-      outdated.add(verdict.docId());
-    }
-    Finding notShown = unapplied.remove(finding.docId());
-    tally.add(notShown == null ? finding : UnappliedChanges.withHeads(notShown, finding.there()));
+    Finding stored = unapplied.remove(finding.docId());
+    tally.add(stored == null ? finding : UnappliedChanges.withHeads(stored, finding.there()));
     Cause cause = lack.cause();
     if (cause != null) {
       tally.add(
@@ -379,12 +378,12 @@ final class CollectionCheck {
     if (hasNewLoss) {
       context.auditKeepers().run();
     }
-    for (ReportedDocuments found : List.of(unreturned, moved, outdated)) {
-      if (expected.isFlow()
-          && (mode == Mode.HEAL
-              || mode == Mode.REPAIR
-              || (mode == Mode.COUNT && found.isEmpty()))) {
-        found.store(context.gate().database(), collection);
+    if (expected.isFlow() && mode != Mode.LIST) {
+      Database database = context.gate().database();
+      notShown.values().forEach(found -> found.store(database, collection));
+      if (mode != Mode.COUNT
+          || unreturned.isEmpty()) { // only a repair shows that a hub rejects them
+        unreturned.store(database, collection);
       }
     }
     return tally.report(collection.name(), documents);

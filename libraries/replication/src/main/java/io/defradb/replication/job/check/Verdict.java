@@ -28,16 +28,25 @@ import org.jspecify.annotations.Nullable;
 record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable Lack here) {
   private static final long OVERDUE_SECONDS = ChangeAge.OVERDUE.toSeconds();
 
-  /** The way in which one node lacks the other's commits. */
-  record Lack(Kind kind, String detail, @Nullable Cause cause) {
+  /**
+   * The way in which one node lacks the other's commits.
+   *
+   * @param reason the entry of this node's account that is to have the document
+   */
+  record Lack(Kind kind, String detail, @Nullable Cause cause, @Nullable Reason reason) {
+    Lack(Kind kind, String detail, @Nullable Cause cause) {
+      this(kind, detail, cause, null);
+    }
+
+    /** Creates a lack of this node that no transfer repairs, and that only a check can find. */
+    Lack(Kind kind, Reason reason) {
+      this(kind, reason.remedy(), null, reason);
+    }
+
     Lack(Kind kind, String detail) {
       this(kind, detail, null);
     }
   }
-
-  /** The lack of a stored copy whose later changes only Kafka has. */
-  private static final Lack OUTDATED =
-      new Lack(Kind.DIFFERENT, Reason.OUTDATED_BY_EVICTION.remedy());
 
   /** The node that has commits. */
   private record Sender(
@@ -62,7 +71,7 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
       return ofErasure(own, theirs, self);
     }
     if (own.isReceived() && theirs.equals(Inquiry.State.MOVED_OUT)) {
-      return new Verdict(own, theirs, null, new Lack(Kind.DIFFERENT, Reason.MISSED_MOVE.remedy()));
+      return new Verdict(own, theirs, null, new Lack(Kind.DIFFERENT, Reason.MISSED_MOVE));
     }
     // A node that has all commits of the other, and further ones, is ahead of it.
     Holding theirHolding =
@@ -90,7 +99,8 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
                 new Receiver(theirs.presence(), theirHolding, theirUnmarkedSeconds))
             : null;
     if (isOutdated(own, theirs, ownHolding)) {
-      return new Verdict(own, theirs, unlessExplained(there, OUTDATED), OUTDATED);
+      var outdated = new Lack(Kind.DIFFERENT, Reason.OUTDATED_BY_EVICTION);
+      return new Verdict(own, theirs, unlessExplained(there, outdated), outdated);
     }
     boolean isAnnounced = isUsed && theirs.ageSeconds() <= OVERDUE_SECONDS;
     Lack here =
@@ -201,17 +211,12 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
   boolean canFetch() {
     return isRepairable(here, own.presence())
         && theirs.presence() == Presence.STORED
-        && !hasMissedMove();
+        && ownReason() == null;
   }
 
-  /** Returns whether this node shows a document in its filter that has left it at the peer. */
-  boolean hasMissedMove() {
-    return own.isReceived() && theirs.equals(Inquiry.State.MOVED_OUT);
-  }
-
-  /** Returns whether this node shows a state whose later changes the peer has evicted. */
-  boolean hasMissedEvicted() {
-    return OUTDATED.equals(here);
+  /** Returns the reason under which the account is to have what this node lacks, if any. */
+  @Nullable Reason ownReason() {
+    return here == null ? null : here.reason;
   }
 
   /** A merge finds out whether commits belong to a cut history, so these are transferred, too. */
