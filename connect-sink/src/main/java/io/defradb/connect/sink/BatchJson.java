@@ -139,7 +139,7 @@ final class BatchJson {
       writeRow(out, nodes, operation);
     }
     SinkSettings own = settings.forTopic(batch.partition().topic());
-    if (own.isTruncateEnabled()) {
+    if (own.isTruncateEnabled() || (isComplete && !operation.row().numbers().isEmpty())) {
       out.writeNumberField("time", pendingRecord.createdMillis());
     }
     if (own.isEncrypting()) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param recordId identifies the record, so that its increments count once however many nodes apply
  *     it; empty: none
  * @param time when the source wrote the record, in epoch milliseconds; 0: unknown; {@code null}:
- *     the record is not compared with truncates
+ *     the record is not compared with the truncates and scales of other partitions
  */
 public record IngestOperation(
     Kind kind,

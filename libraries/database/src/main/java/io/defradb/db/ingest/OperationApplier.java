@@ -123,10 +123,10 @@ final class OperationApplier {
     SourceRow row = operation.row();
     tables.requireOwner(collection, row);
     if (!target.isByIndex()) { // the index finds a document whatever key it was created with
-      tables.requireKeyFormat(collection, row, operation.offset());
+      tables.requireKeyFormat(collection, operation);
     }
     Map<String, Value> key = collection.parseKey(target.key());
-    tables.requireUnits(collection, row, key.keySet(), operation.offset());
+    tables.requireUnits(collection, operation, key.keySet());
     Optional<StoredDocument> replaced =
         operation.kind() == Kind.DELETE
             ? Optional.empty()

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -86,10 +87,16 @@ final class SourceTables {
   }
 
   /** Rejects a key of another format, which would give each existing row a second document. */
-  void requireKeyFormat(IngestCollection collection, SourceRow row, long offset) {
+  void requireKeyFormat(IngestCollection collection, IngestOperation operation) {
+    SourceRow row = operation.row();
     Entry entry = entries.entry(collection, 'k', List.of(partition.topic()));
     String format =
-        widen(collection, entry, row.keyFormat(), offset, former -> hasWiderScales(former, row));
+        widen(
+            collection,
+            entry,
+            row.keyFormat(),
+            operation,
+            (one, other) -> hasWiderScales(one, other, row));
     if (!format.equals(row.keyFormat())) {
       throw new DefraException(
               ErrorCode.INVALID_ARGUMENT,
@@ -109,10 +116,11 @@ final class SourceTables {
    * Returns whether a key differs from its former format only by greater scales of numbers. A
    * smaller scale may have rounded the keys of existing rows.
    */
-  private static boolean hasWiderScales(String format, SourceRow row) {
-    Map<String, Integer> former = scales(format);
-    Map<String, Integer> current = scales(row.keyFormat());
-    return withoutScales(format, row).equals(withoutScales(row.keyFormat(), row))
+  private static boolean hasWiderScales(String format, String formerFormat, SourceRow row) {
+    Map<String, Integer> former = scales(formerFormat);
+    Map<String, Integer> current = scales(format);
+    return !format.equals(formerFormat)
+        && withoutScales(format, row).equals(withoutScales(formerFormat, row))
         && former.entrySet().stream()
             .allMatch(scale -> scale.getValue() <= current.getOrDefault(scale.getKey(), 0));
   }
@@ -160,16 +168,17 @@ final class SourceTables {
   }
 
   /** Rejects a value in another unit or scale than the values that its field already has. */
-  void requireUnits(
-      IngestCollection collection, SourceRow row, Set<String> keyFields, long offset) {
+  void requireUnits(IngestCollection collection, IngestOperation operation, Set<String> keyFields) {
+    SourceRow row = operation.row();
     row.units()
         .forEach(
             (field, unit) -> {
               Entry entry = entries.entry(collection, 'u', List.of(partition.topic(), field));
-              Predicate<String> isWider = other -> scale(other) >= 0 && scale(unit) > scale(other);
+              BiPredicate<String, String> isWider =
+                  (one, other) -> scale(other) >= 0 && scale(one) > scale(other);
               String former =
                   row.numbers().contains(field)
-                      ? widen(collection, entry, unit, offset, isWider)
+                      ? widen(collection, entry, unit, operation, isWider)
                       : bind(collection, entry, unit);
               if (!former.equals(unit)) {
                 String remedy =
@@ -202,13 +211,41 @@ final class SourceTables {
   }
 
   /**
+   * Returns the given text if neither its own partition nor another one shows that a scale has
+   * shrunk, and otherwise the text that contradicts it.
+   *
+   * @param isWider tests whether its first text has only greater scales than its second
+   */
+  private String widen(
+      IngestCollection collection,
+      Entry entry,
+      String given,
+      IngestOperation operation,
+      BiPredicate<String, String> isWider) {
+    String former =
+        widenPartition(
+            collection, entry, given, operation.offset(), other -> isWider.test(given, other));
+    Long time = operation.time();
+    if (!former.equals(given) || time == null || time == 0 || operation.row().numbers().isEmpty()) {
+      return former;
+    }
+    var history = new ScaleHistory(entries, partition);
+    String other = history.add(collection, entry.names(), given, time, isWider);
+    if (other != null && isEmpty(collection)) {
+      history.clear(collection, entry.names());
+      other = history.add(collection, entry.names(), given, time, isWider);
+    }
+    return other == null ? given : other;
+  }
+
+  /**
    * Binds an entry as {@link #bind} does, but also accepts a text with greater scales, which then
    * holds for the later records of the partition. Other partitions may still have earlier records,
    * and the entry itself keeps the first scales, because documents are spelled with them.
    *
    * @param isWider tests whether the given text has only greater scales than a former one
    */
-  private String widen(
+  private String widenPartition(
       IngestCollection collection,
       Entry entry,
       String given,

@@ -6,13 +6,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys and foreign keys that are decimals find their documents by value. */
@@ -88,6 +95,42 @@ class SinkDecimalKeysTest extends SharedNode {
     assertThat(request("{ $TA { id } }")).isEqualTo("[]");
     assertThat(run(accounts.insert(variable("1.50"), "c"), CREATING)).isEmpty();
     assertThat(request("{ $T { account { name } } }")).isEqualTo("[{'account':{'name':'c'}}]");
+  }
+
+  /** Each record is its partition, its time and its scale, in the order of arrival. */
+  @ParameterizedTest
+  @CsvSource({
+    "0:10:2 0:20:4 1:30:2, 1",
+    "0:10:2 0:20:4 1:30:3, 1",
+    "0:10:2 1:30:2 0:20:4, 1",
+    "0:10:2 0:30:4 1:20:2 1:40:4, 0"
+  })
+  void givenAKeyInSeveralPartitions_thenOnlyAScaleThatShrinksInTimeIsRejected(
+      String records, int rejections) {
+    Map<Integer, List<SinkRecord>> partitions = new HashMap<>();
+    List<String> deadLetters = new ArrayList<>();
+    for (String described : records.split(" ", -1)) {
+      int[] parts = Stream.of(described.split(":", -1)).mapToInt(Integer::parseInt).toArray();
+      accounts.columns("id", Decimal.schema(parts[2]));
+      accounts.insert(BigDecimal.valueOf(parts[1]).setScale(parts[2]));
+      SinkRecord event = accounts.records().remove(0);
+      List<SinkRecord> own = partitions.computeIfAbsent(parts[0], any -> new ArrayList<>());
+      own.add(
+          new SinkRecord(
+              event.topic(),
+              parts[0],
+              event.keySchema(),
+              event.key(),
+              event.valueSchema(),
+              event.value(),
+              own.size(),
+              (long) parts[1],
+              TimestampType.CREATE_TIME));
+      deadLetters.addAll(
+          SinkRun.over(own, settings("collection.name.format=${source.table};" + CREATING)));
+    }
+
+    assertThat(deadLetters).hasSize(rejections).allMatch(it -> it.contains("scale 4"));
   }
 
   @Test
