@@ -1,5 +1,6 @@
 package io.defradb.connect.sink;
 
+import io.defradb.connect.sink.mapping.Operation;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.connect.sink.write.IngestClient;
 import io.defradb.connect.sink.write.IngestClient.StoredPosition;
@@ -18,7 +19,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Stops the task before it repeats increments that a restored node has lost, because a peer may
  * send the original commits back, too. A position names the feed in which it was stored, so a task
- * that starts after the restore notices it as well. For the task's thread.
+ * that starts after the restore notices it as well. A copy of the node's files keeps its feed, and
+ * shows only in that the consumer group has passed increments which the node lacks. For the task's
+ * thread.
  */
 final class RestoredCounters {
   private static final Logger LOG = LoggerFactory.getLogger(RestoredCounters.class);
@@ -29,6 +32,12 @@ final class RestoredCounters {
 
   /** The last offset of each partition that the node had before it changed under this task. */
   private final Map<TopicPartition, Long> delivered = new HashMap<>();
+
+  /** The offset at which the consumer group has resumed each partition. */
+  private final Map<TopicPartition, Long> resumedAt = new HashMap<>();
+
+  /** The node's positions after which no increment must precede {@link #resumedAt}. */
+  private final Map<TopicPartition, KnownPosition> watched = new HashMap<>();
 
   RestoredCounters(SinkSettings settings, IngestClient route) {
     this.settings = settings;
@@ -41,6 +50,61 @@ final class RestoredCounters {
 
   void close(Collection<TopicPartition> partitions) {
     delivered.keySet().removeAll(partitions);
+    resumedAt.keySet().removeAll(partitions);
+    watched.keySet().removeAll(partitions);
+  }
+
+  /**
+   * Notes the next offset of a delivery or a commit. A partition's first one precedes the seek to
+   * the node's position.
+   */
+  void consumerIsAt(TopicPartition partition, long offset) {
+    resumedAt.putIfAbsent(partition, offset);
+  }
+
+  /** Notes that all records before an offset were examined, after the seek. */
+  void examinedUpTo(TopicPartition partition, long offset) {
+    if (offset >= resumedAt.getOrDefault(partition, 0L)) {
+      watched.remove(partition);
+    }
+  }
+
+  boolean isWatched(TopicPartition partition) {
+    return watched.containsKey(partition);
+  }
+
+  /** Returns whether a commit would erase the evidence that the node may lack increments. */
+  boolean isExamining() {
+    return watched.entrySet().stream()
+        .anyMatch(it -> it.getValue().offset() + 1 < resumedAt.getOrDefault(it.getKey(), 0L));
+  }
+
+  /**
+   * Checks a record that is about to be written. The offset of an increment is committed only when
+   * the node has stored it.
+   *
+   * @throws org.apache.kafka.connect.errors.RetriableException if the node does not respond
+   * @throws ConnectException if the node has lost the record's increments, and they could count
+   *     twice
+   */
+  void check(TopicPartition partition, long offset, Operation operation) {
+    KnownPosition known = watched.get(partition);
+    if (known != null
+        && !operation.increments().isEmpty()
+        && offset > known.offset()
+        && offset < resumedAt.getOrDefault(partition, 0L)) {
+      run(() -> requireNoPeers(storedOffsets(), known.feedId()));
+      watched.remove(partition);
+    }
+  }
+
+  private Map<TopicPartition, Long> storedOffsets() throws InterruptedException {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    route
+        .positions(settings.sink())
+        .stored()
+        .forEach(it -> offsets.put(it.partition(), it.offset()));
+    return offsets;
   }
 
   /**
@@ -51,16 +115,24 @@ final class RestoredCounters {
    */
   void check(Map<TopicPartition, KnownPosition> opened) {
     if (!settings.node().hasHubs() && opened.keySet().stream().anyMatch(this::hasIncrements)) {
-      try {
-        checkCounting(opened);
-      } catch (DefraException e) {
-        throw StartedSink.unreachable(e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new ConnectException("interrupted", e);
-      }
+      run(() -> checkCounting(opened));
     }
-    close(opened.keySet());
+    delivered.keySet().removeAll(opened.keySet());
+  }
+
+  private interface NodeCheck {
+    void run() throws InterruptedException;
+  }
+
+  private static void run(NodeCheck check) {
+    try {
+      check.run();
+    } catch (DefraException e) {
+      throw StartedSink.unreachable(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ConnectException("interrupted", e);
+    }
   }
 
   private boolean hasIncrements(TopicPartition partition) {
@@ -80,11 +152,16 @@ final class RestoredCounters {
     for (Map.Entry<TopicPartition, KnownPosition> entry : opened.entrySet()) {
       TopicPartition partition = entry.getKey();
       KnownPosition known = entry.getValue();
+      watched.remove(partition);
       if (!hasIncrements(partition) || known.feedId().equals(settings.acceptedRestore())) {
         continue;
       }
       String feedId = countedIn.getOrDefault(partition, "");
       boolean isRepeatable = settings.forTopic(partition.topic()).areIncrementsIdempotent();
+      boolean isNewlyAssigned = !delivered.containsKey(partition);
+      if (isNewlyAssigned && known.isStored() && !isRepeatable && !settings.isPositionAdopted()) {
+        watched.put(partition, known);
+      }
       boolean mayBeFirstStart =
           countedIn.isEmpty() || countedIn.values().stream().anyMatch(id -> isOtherFeed(id, known));
       boolean hasLost = isBehind(partition, known, isRestored, mayBeFirstStart);

@@ -165,7 +165,7 @@ final class StartedSink implements AutoCloseable {
       throw new IllegalStateException("no position for " + partition.id());
     }
     KnownPosition begun = partition.open(known, settings.nodeChange());
-    if (partition.isUnproven()) {
+    if (partition.isUnproven() || restoredCounters.isWatched(partition.id())) {
       context.requestCommit(); // the commit shows the consumer group's position
     }
     collections.feedId(begun.feedId());
@@ -229,6 +229,11 @@ final class StartedSink implements AutoCloseable {
 
   private void take(Collection<SinkRecord> records) {
     writers.requireHealthy();
+    if (isOpening()) {
+      records.forEach(
+          it ->
+              restoredCounters.consumerIsAt(PendingRecord.partition(it), it.originalKafkaOffset()));
+    }
     if (settings.node().hasHubs()) {
       watchHubs();
     } else {
@@ -406,6 +411,8 @@ final class StartedSink implements AutoCloseable {
           topicMappers.getOrDefault(record.originalTopic(), mapper).map(record).orElse(null);
       if (operation != null) {
         counted.check(PendingRecord.partition(record), record.originalKafkaOffset(), operation);
+        restoredCounters.check(
+            PendingRecord.partition(record), record.originalKafkaOffset(), operation);
       }
       return new PendingRecord(record, operation);
     } catch (UnmappableRecordException e) {
@@ -456,10 +463,17 @@ final class StartedSink implements AutoCloseable {
           AssignedPartition partition = assigned.get(id);
           if (partition != null) {
             noticePosition(partition, position.offset());
+            restoredCounters.consumerIsAt(id, position.offset());
+            if (!partition.isUnopened() && !partition.isSeeking()) {
+              restoredCounters.examinedUpTo(id, position.offset());
+            }
           }
         });
     if (isBeginningRequested) {
       isBeginningRequested = false;
+      return Map.of();
+    }
+    if (restoredCounters.isExamining()) {
       return Map.of();
     }
     Map<TopicPartition, Long> stored = writers.stored();

@@ -188,6 +188,51 @@ class ConnectorsAfterRestoreTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenFilesCopiedBackWithTheirFeed_whenTheSinkStartsLater_thenItStopsIfThereMayBePeers(
+      boolean hasPeers) throws Exception {
+    try (var node = new RestartingNode(folder.resolve("node"), hasPeers)) {
+      node.sendRequest(
+          client ->
+              client.addSchema("type Visits { id: String visits: Int @crdt(type: pncounter) }"));
+      Map<String, String> settings = new HashMap<>(sinkSettings(node));
+      var sink = new SinkMember(topic, settings, deadLetters, new Random(1));
+      try {
+        sink.assign(Set.of(0));
+        visit(sink, "a");
+        node.copyTo(folder.resolve("copy"));
+        sink.kill(Set.of(0));
+        visit(sink, "a");
+        sink.stop();
+        node.copyFrom(folder.resolve("copy"));
+        Callable<Boolean> catchUp =
+            () -> {
+              sink.turn();
+              sink.commit();
+              return visits(node).equals(List.of("2"));
+            };
+
+        if (hasPeers) {
+          String feedId = node.sendRequest(client -> client.changesInfo()).path("feedId").asText();
+          for (int start = 0; start < 2; start++) {
+            sink.kill(Set.of(0));
+            assertThatThrownBy(() -> repeatUntil(catchUp))
+                .hasMessageContainingAll("visits-0 at 1", "accepted.restore=" + feedId);
+          }
+          settings.put("crdt.increment.accepted.restore", feedId);
+        }
+        sink.kill(Set.of(0));
+
+        repeatUntil(catchUp);
+        visit(sink, "a");
+        assertThat(visits(node)).containsExactly("3");
+      } finally {
+        sink.stop();
+      }
+    }
+  }
+
   private static List<String> visits(RestartingNode node) {
     return node.sendRequest(client -> client.graphql("{Visits(order:{id:ASC}){visits}}", Map.of()))
         .findValuesAsText("visits");
