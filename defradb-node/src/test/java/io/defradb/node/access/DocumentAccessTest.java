@@ -507,6 +507,30 @@ class DocumentAccessTest {
   }
 
   @Test
+  void givenARevokedReader_whenTheDocumentIsErased_thenOnlyThatReaderLearnsOfIt() throws Exception {
+    String added = ann.sendRequest(node, "POST", "/api/v0/acp/document/policy", POLICY).body();
+    String sdl = sdl(JSON.readTree(added).get("PolicyID").asText());
+    ann.sendRequest(node, "POST", "/api/v0/schema", sdl.replace("Book @branchable", "Note"));
+    String created = ann.graphql(node, "mutation{create_Note(input:{title:'secret'}){_docID}}");
+    docId = JSON.readTree(created).findValue("_docID").asText();
+    String reader = wanted("reader", bob.did()).replace("Book", "Note");
+    ann.sendRequest(node, "POST", "/api/v0/acp/document/relationship", reader);
+    ann.sendRequest(node, "DELETE", "/api/v0/acp/document/relationship", reader);
+
+    String order = "{\"collection\":\"Note\",\"docIDs\":[\"" + docId + "\"]}";
+    assertThat(ann.sendRequest(node, "POST", "/api/v0/erasure/orders", order).body())
+        .contains("\"order\"");
+
+    for (String path :
+        List.of("/api/v0/changes", "/api/v0/changes/snapshot?collections=Note&deletedAfter=0")) {
+      assertThat(bob.sendRequest(node, "GET", path, "").body())
+          .contains(docId, "\"erased\":true")
+          .doesNotContain("secret");
+      assertThat(Person.NOBODY.sendRequest(node, "GET", path, "").body()).doesNotContain(docId);
+    }
+  }
+
+  @Test
   void givenATokenForAnotherNode_whenUsed_thenItIsForbidden() throws Exception {
     String host = "127.0.0.1:" + node.httpAddress().getPort();
     var answer = ann.sendRequest(host, "another.example:9181", "GET", "/api/v0/schema", "");

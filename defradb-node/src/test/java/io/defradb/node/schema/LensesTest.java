@@ -12,6 +12,7 @@ import io.defradb.node.DefraNode;
 import io.defradb.node.testing.TestNodes;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,28 @@ class LensesTest {
   private String activeVersion() throws Exception {
     String body = sendRequest(node, "GET", "/api/v0/collections?name=User", "").body();
     return JSON.readTree(body).findValue("VersionID").asText();
+  }
+
+  @Test
+  void givenAMigrationThatIsSetLaterOrUndone_thenTheFeedReportsThatDocumentsMayBeGone()
+      throws Exception {
+    String before = removals();
+    sendRequest(node, "POST", "/api/v0/schema", "extend type User { email: String }");
+    assertThat(removals()).isEqualTo(before);
+
+    String body =
+        "{\"SourceSchemaVersionID\":\"%s\",\"DestinationSchemaVersionID\":\"%s\",\"Lens\":%s}"
+            .formatted(first, activeVersion(), lens(LensModules.merging(), "{\"email\":\"none\"}"));
+    assertThat(sendRequest(node, "POST", "/api/v0/lens", body).statusCode()).isEqualTo(200);
+    String migrated = removals();
+    activate(first);
+
+    assertThat(List.of(before, migrated, removals())).doesNotHaveDuplicates();
+  }
+
+  private String removals() throws Exception {
+    String info = sendRequest(node, "GET", "/api/v0/changes/info?collections=User", "").body();
+    return JSON.readTree(info).at("/collections/User/removals").asText();
   }
 
   @Test

@@ -70,6 +70,22 @@ class SourceHubTest extends ChainTests {
   }
 
   @Test
+  void givenARevocationOnTheChain_thenTheFeedShowsADeleteToTheFormerReaderOnly() {
+    ChainNode node = start();
+    String docId = node.create(ANN, "mine");
+    String path = "/changes?kinds=access&include=after,transitions";
+    node.relate("POST", docId, "reader", BOB);
+    await().atMost(PATIENCE).until(() -> node.ok(BOB, "GET", path, "").contains("mine"));
+
+    node.relate("DELETE", docId, "reader", BOB);
+
+    await().atMost(PATIENCE).until(() -> node.ok(BOB, "GET", path, "").contains("'op':'delete'"));
+    assertThat(node.ok(BOB, "GET", path, "")).contains(docId).doesNotContain("mine");
+    assertThat(node.ok(ANN, "GET", path, "")).doesNotContain("'op':'delete'");
+    assertThat(node.ok(NOBODY, "GET", path, "")).doesNotContain(docId);
+  }
+
+  @Test
   void givenAThousandDocuments_whenTheyAreListed_thenAHandfulOfCallsDecide() {
     ChainNode node = start();
     String inputs =

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param user the caller that made the change on this node; {@code null} = anonymous, or another
  *     node
  * @param hasLeftFilter whether this delete is an update after which the document no longer matches
- *     the filter. The document still exists, and can return
+ *     the filter. In a snapshot, it marks a document outside the view. The document can return
  */
 public record Change<I>(
     Kind kind,

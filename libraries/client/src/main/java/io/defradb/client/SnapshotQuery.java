@@ -12,6 +12,8 @@ import java.util.List;
  * @param deletedAfter also return documents that were deleted after this sequence number; {@link
  *     Long#MAX_VALUE} = none
  * @param filter a JSON object of GraphQL filters by collection; empty = none
+ * @param view the filters of the caller's copy, which {@code filter} may narrow. Documents outside
+ *     them, and those that the caller may no longer read, count as deleted; empty = none do
  */
 public record SnapshotQuery(
     List<String> collections,
@@ -21,10 +23,25 @@ public record SnapshotQuery(
     String afterDocId,
     int limit,
     long deletedAfter,
-    String filter) {
+    String filter,
+    String view) {
 
   public SnapshotQuery {
     collections = List.copyOf(collections);
+  }
+
+  /** Creates a request without a view. */
+  public SnapshotQuery(
+      List<String> collections,
+      int shard,
+      int shards,
+      String afterCollectionId,
+      String afterDocId,
+      int limit,
+      long deletedAfter,
+      String filter) {
+    this(
+        collections, shard, shards, afterCollectionId, afterDocId, limit, deletedAfter, filter, "");
   }
 
   /** Creates a request without deleted documents. */
@@ -58,6 +75,9 @@ public record SnapshotQuery(
     }
     if (!filter.isEmpty()) {
       query.append("&filter=").append(DefraClient.encode(filter));
+    }
+    if (!view.isEmpty()) {
+      query.append("&view=").append(DefraClient.encode(view));
     }
     return query.toString();
   }

@@ -69,7 +69,11 @@ public interface LocalState {
     /** The topics in which source connectors have published each collection. */
     PUBLICATION(50),
     /** The number of version switches of each collection that have changed its documents. */
-    VERSION_SWITCH(51);
+    VERSION_SWITCH(51),
+    /** The actors that have lost the right to read each document. */
+    FORMER_READER(52),
+    /** The dropped collections that have never evicted documents. */
+    PLAIN_DROP(53);
 
     private final int number;
 

@@ -1,6 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.acp.DocumentAccess;
+import io.defradb.acp.LostReaders;
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.acp.RightsStore;
@@ -74,8 +75,12 @@ public interface Transaction extends AutoCloseable {
   /** Returns the document permissions; changes are part of the transaction. */
   DocumentAccess access();
 
-  /** Logs that the rights of a stored document have changed, so that new readers receive it. */
-  default void noteAccess(CollectionVersion collection, DocId docId) {}
+  /**
+   * Logs that the rights of a stored document have changed, so that new readers receive it.
+   *
+   * @param lost includes every actor that has lost the right to read; others may be among them
+   */
+  default void noteAccess(CollectionVersion collection, DocId docId, LostReaders lost) {}
 
   /** Returns a principal's permissions for the fields that have a policy. */
   default FieldAccess fields(Principal principal) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.EvictionHistory;
 import io.defradb.db.identity.InitialCounters;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -239,6 +240,7 @@ public final class CollectionEditor {
         () -> {
           removal.removeRelationships();
           removal.recordLosses();
+          EvictionHistory.beforeDrop(transaction, removed);
           catalog.remove(removed);
         });
     return removed;

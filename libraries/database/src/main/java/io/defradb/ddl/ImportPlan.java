@@ -3,6 +3,7 @@ package io.defradb.ddl;
 import io.defradb.acp.Principal;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.EvictionHistory;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.ReservedNames;
@@ -83,6 +84,7 @@ final class ImportPlan {
           .forEach(it -> CollectionEditor.requirePolicy(it, catalog.all()));
       var views = new ViewValidator(catalog);
       if (!newIds.isEmpty()) {
+        EvictionHistory.beforeDrop(transaction, newIds.keySet());
         catalog.remove(newIds.keySet());
       }
       ReservedNames.checkDescribed(changes, CollectionEditor.all(catalog));

@@ -18,7 +18,16 @@ import java.util.Set;
 record ObjectRights(String owner, List<Grant> grants) {
   static final String OWNER = "owner";
 
-  private static final int DIGEST_BYTES = 16;
+  static final String EVERYONE = "*";
+  static final int DIGEST_BYTES = 16;
+  private static final int ACTORS_MAX = 100;
+  private static final String ALL_ACTORS =
+      HexFormat.of()
+          .formatHex(
+              Acp.Subject.newBuilder()
+                  .setAllActors(Acp.Empty.getDefaultInstance())
+                  .build()
+                  .toByteArray());
   private static final Comparator<Grant> ORDER =
       Comparator.comparing(Grant::relation).thenComparing(Grant::subject);
 
@@ -68,6 +77,21 @@ record ObjectRights(String owner, List<Grant> grants) {
     return grants.stream()
         .filter(it -> !it.isActor || it.subject.equals(did) || followed.contains(it.relation))
         .toList();
+  }
+
+  /**
+   * Returns the DIDs that have relationships, or only {@link #EVERYONE} if they are many or a set
+   * of actors has one. The chain is public, so naming too many reveals nothing.
+   */
+  List<String> actors() {
+    List<String> actors =
+        grants.stream().map(it -> it.isActor ? it.subject : EVERYONE).distinct().toList();
+    return actors.size() > ACTORS_MAX || actors.contains(EVERYONE) ? List.of(EVERYONE) : actors;
+  }
+
+  /** Returns whether the rights also depend on another object, such as a group. */
+  boolean dependsOnOtherObject() {
+    return grants.stream().anyMatch(it -> !it.isActor && !it.subject.equals(ALL_ACTORS));
   }
 
   /** Returns a digest that changes with the relationships. */

@@ -1,5 +1,6 @@
 package io.defradb.sourcehub;
 
+import io.defradb.acp.LostReaders;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
@@ -11,8 +12,10 @@ import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,8 +23,8 @@ import org.slf4j.Logger;
 /**
  * Renews the views of all protected collections, and logs each stored document whose relationships
  * have changed on the chain, whichever node has changed them and even while this node was stopped.
- * The change feed, replicators and gossip then offer the document to its new readers. For one
- * thread.
+ * The change feed, replicators and gossip then offer the document to its new readers, and the feed
+ * reports it to those that have lost it. For one thread.
  */
 final class RightsWatcher implements Runnable {
   private static final Logger LOG = Loggers.get("acp");
@@ -33,6 +36,7 @@ final class RightsWatcher implements Runnable {
   private final BooleanSupplier isStopped;
   private final TaskFailures failures;
   private final Map<ResourceId, Map<String, ObjectRights>> recorded = new HashMap<>();
+  private final Set<ResourceId> withGroups = new HashSet<>();
   private boolean isFailing;
 
   RightsWatcher(Chain chain, Database database, BooleanSupplier isStopped, TaskFailures failures) {
@@ -101,6 +105,14 @@ final class RightsWatcher implements Runnable {
         view.objects().entrySet().stream()
             .filter(it -> !it.getValue().equals(known.get(it.getKey())))
             .toList();
+    if (changed.stream().anyMatch(it -> it.getValue().dependsOnOtherObject())
+        && withGroups.add(resource)) {
+      LOG.atWarn()
+          .addKeyValue("Resource", resource.name())
+          .log(
+              "Documents are shared with groups on SourceHub, whose changes the feed does not show."
+                  + " Give a source connector relationships of its own");
+    }
     for (int from = 0;
         from < changed.size() && !isStopped.getAsBoolean();
         from += DOCUMENTS_PER_TRANSACTION) {
@@ -130,9 +142,10 @@ final class RightsWatcher implements Runnable {
         stored.put(object.getKey(), rights);
         byte[] former = seen.digest(docId);
         if (!Arrays.equals(former, rights.digest())) {
+          var lost = new LostReaders(seen.actors(docId), List.of());
           seen.put(docId, rights);
           if (former != null || rights.grants().size() > 1) {
-            holders.forEach(collection -> transaction.noteAccess(collection, docId));
+            holders.forEach(collection -> transaction.noteAccess(collection, docId, lost));
           }
         }
       }

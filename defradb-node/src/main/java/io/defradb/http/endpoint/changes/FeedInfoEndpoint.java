@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.changes;
 
+import io.defradb.acp.Principal;
 import io.defradb.db.feed.CollectionInfo;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedInfo;
@@ -23,7 +24,8 @@ final class FeedInfoEndpoint implements Endpoint {
       {"type":"object","properties":{"feedId":{"type":"string"},"oldestSeq":{"type":"integer"},
       "newestSeq":{"type":"integer"},"oldestImageSeq":{"type":"integer"},
       "restoredFrom":{"type":"object","additionalProperties":{"type":"integer"}},
-      "collections":{"type":"object"},"time":{"type":"string"}}}\
+      "collections":{"type":"object"},"dropped":{"type":"array","items":{"type":"string"}},
+      "time":{"type":"string"}}}\
       """;
 
   private static final String STRING = "{\"type\":\"string\"}";
@@ -44,7 +46,10 @@ final class FeedInfoEndpoint implements Endpoint {
             "changes",
             "Describe the feed and its available entries")
         .query("collections", "names of collections to describe, separated by commas", STRING)
-        .query("connector", "the source connector whose publications of them are listed", STRING)
+        .query(
+            "connector",
+            "the source connector whose publications or unread drops are listed",
+            STRING)
         .answers(ANSWER_SCHEMA)
         .codedErrors();
   }
@@ -67,19 +72,28 @@ final class FeedInfoEndpoint implements Endpoint {
       origins.forEach((feedId, seq) -> json.name(feedId).number(seq));
       json.endObject();
     }
+    String connector = parameters.text("connector", "");
     if (!names.isEmpty()) {
       json.name("collections").beginObject();
-      collections.forEach(collection -> write(json, collection, parameters.text("connector", "")));
+      collections.forEach(collection -> write(json, collection, connector, call.principal()));
       json.endObject();
+    } else if (!connector.isEmpty()) {
+      json.name("dropped").beginArray();
+      feed.unreadDrops(connector, call.principal()).forEach(json::string);
+      json.endArray();
     }
     return Response.json(json.name("time").string(info.time().toString()).endObject());
   }
 
-  private static void write(JsonWriter json, CollectionInfo collection, String connector) {
+  private static void write(
+      JsonWriter json, CollectionInfo collection, String connector, Principal reader) {
     json.name(collection.name()).beginObject().name("exists").bool(collection.exists());
     json.name("evicts").bool(collection.evicts());
     json.name("hidesDocuments").bool(collection.hidesDocuments());
     json.name("hidesFields").bool(collection.hidesFields());
+    if (collection.isProtected()) {
+      json.name("reader").string(reader.isAnonymous() ? "*" : reader.did());
+    }
     json.name("removals").string(collection.removals());
     json.name("versionSwitches").number(collection.versionSwitches());
     json.name("publications").beginArray();

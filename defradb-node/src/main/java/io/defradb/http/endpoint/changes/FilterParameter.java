@@ -11,6 +11,8 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.v019.json.JsonBody;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the {@code filter} query parameter of the change feed's HTTP endpoints and compiles its
@@ -24,9 +26,15 @@ record FilterParameter(JsonFilters filterCompiler, JsonNode filters) implements 
       "only documents that match: a JSON object of GraphQL filters by collection";
 
   static DocumentFilter of(Parameters parameters, GraphqlParser graphqlParser) {
-    String text = parameters.text(NAME);
+    return Objects.requireNonNullElse(named(NAME, parameters, graphqlParser), DocumentFilter.NONE);
+  }
+
+  /** Parses a parameter in the format of {@code filter}; {@code null} if it is missing. */
+  static @Nullable DocumentFilter named(
+      String name, Parameters parameters, GraphqlParser graphqlParser) {
+    String text = parameters.text(name);
     if (text == null) {
-      return DocumentFilter.NONE;
+      return null;
     }
     JsonNode filters = JsonBody.parse(text);
     boolean isValid = filters.isObject();
@@ -34,7 +42,7 @@ record FilterParameter(JsonFilters filterCompiler, JsonNode filters) implements 
       isValid &= filter.isObject();
     }
     if (!isValid) {
-      throw Parameters.invalid(NAME, text, "an object with an object for each collection");
+      throw Parameters.invalid(name, text, "an object with an object for each collection");
     }
     return new FilterParameter(new JsonFilters(graphqlParser), filters);
   }

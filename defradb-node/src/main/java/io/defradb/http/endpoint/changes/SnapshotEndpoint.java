@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotEndpoint implements Endpoint {
   private static final String STRING = "{\"type\":\"string\"}";
   private static final String INTEGER = "{\"type\":\"integer\"}";
+  private static final String VIEW = "view";
   private static final int NAMES_MAX = 1000;
 
   private static final String LINE_SCHEMA =
@@ -58,6 +59,7 @@ final class SnapshotEndpoint implements Endpoint {
         .query("afterDocID", "continue after this document", STRING)
         .query("afterCollectionID", "the collection of that document", STRING)
         .query("deletedAfter", "include documents deleted after this seq", INTEGER)
+        .query(VIEW, "the filter of a copy; documents outside it count as deleted", STRING)
         .query("limit", "maximum number of documents", INTEGER)
         .answers(ReadChangesEndpoint.LINES, LINE_SCHEMA)
         .codedErrors();
@@ -81,7 +83,8 @@ final class SnapshotEndpoint implements Endpoint {
             Shard.parse(parameters.text("shard", "0/1")),
             after(parameters),
             parameters.number("deletedAfter", Long.MAX_VALUE, 0, Long.MAX_VALUE),
-            FilterParameter.of(parameters, graphqlParser));
+            FilterParameter.of(parameters, graphqlParser),
+            FilterParameter.named(VIEW, parameters, graphqlParser));
     long limit = parameters.number("limit", Long.MAX_VALUE, 1, Long.MAX_VALUE);
     return Response.stream(
         ReadChangesEndpoint.LINES,

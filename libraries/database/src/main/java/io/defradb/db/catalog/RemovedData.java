@@ -37,6 +37,7 @@ public final class RemovedData {
         new Part(ColumnFamilies.LOCAL, local(Space.HISTORY_CUT, prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.FIELD_KEY, prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.INGEST_SOURCE, prefix)),
+        new Part(ColumnFamilies.LOCAL, local(Space.FORMER_READER, prefix)),
         new Part(ColumnFamilies.LOCAL, local(Space.LATE_FIELD, prefix)));
   }
 

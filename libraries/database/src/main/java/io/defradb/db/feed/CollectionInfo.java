@@ -1,11 +1,14 @@
 package io.defradb.db.feed;
 
+import io.defradb.db.Catalog;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -19,8 +22,10 @@ import java.util.stream.Collectors;
  * @param hidesDocuments whether a snapshot can lack documents, because of a policy or a repair, or
  *     because no version is active
  * @param hidesFields whether a switch to an earlier version hides fields
- * @param removals a text that changes with each truncation and each drop; empty while the
- *     collection has documents but no active version
+ * @param isProtected whether the active version has a policy
+ * @param removals a text that changes with each truncation, each drop, each switch of migrations,
+ *     and when another collection takes the name; empty while the collection has documents but no
+ *     active version
  * @param versionSwitches see {@link VersionSwitches}
  */
 public record CollectionInfo(
@@ -29,66 +34,98 @@ public record CollectionInfo(
     boolean evicts,
     boolean hidesDocuments,
     boolean hidesFields,
+    boolean isProtected,
     String removals,
     long versionSwitches,
     List<Publication> publications) {
 
   /** Describes the collections with these names, whether or not they exist. */
   static List<CollectionInfo> read(Transaction transaction, List<String> names) {
-    Map<String, List<CollectionVersion>> versions =
-        transaction.catalog().all().stream()
-            .collect(Collectors.groupingBy(CollectionVersion::name));
-    Map<String, Long> floors = FeedFloors.read(transaction.local());
+    Map<String, List<CollectionVersion>> versions = versionsByName(transaction);
     boolean hasLost = !transaction.local().list(Space.LOST, new byte[0], 1).isEmpty();
     return names.stream()
-        .map(
-            name ->
-                read(transaction, name, versions.getOrDefault(name, List.of()), floors, hasLost))
+        .map(name -> read(transaction, name, versions.getOrDefault(name, List.of()), hasLost))
         .toList();
   }
 
-  private static CollectionInfo read(
-      Transaction transaction,
-      String name,
-      List<CollectionVersion> versions,
-      Map<String, Long> floors,
-      boolean hasLost) {
-    long droppedAt = 0;
-    long switches = 0;
-    boolean evicts = false;
-    boolean isStored = false;
-    for (String id : versions.stream().map(CollectionVersion::collectionId).distinct().toList()) {
-      long seq = transaction.catalog().removedUpTo().getOrDefault(id, 0L);
-      droppedAt = Math.max(droppedAt, seq);
-      switches += VersionSwitches.count(transaction.local(), id);
-      isStored |= !transaction.catalog().isRemoved(id);
-      evicts |= seq > 0 && floors.containsKey(id); // only the floor outlasts a drop
-    }
-    List<Publication> publications = Publications.of(transaction.local(), name);
-    CollectionVersion active = transaction.catalog().activeByName(name).orElse(null);
-    if (active == null) {
-      String removals = isStored ? "" : droppedAt + ".0"; // an inactive collection was not dropped
-      return new CollectionInfo(
-          name, false, evicts, hasLost || isStored, false, removals, switches, publications);
-    }
-    var records = new RetentionRecords(transaction, active);
-    return new CollectionInfo(
-        name,
-        true,
-        evicts || evicts(transaction, active, records),
-        hasLost || active.policy() != null,
-        switches > 0 && hidesFields(active, versions),
-        droppedAt + "." + records.get(Figure.TRUNCATION_STEPS),
-        switches,
-        publications);
+  /**
+   * Returns the names of the collections that were dropped since a connector has last read them.
+   */
+  static List<String> unreadDrops(Transaction transaction, String connector) {
+    Catalog catalog = transaction.catalog();
+    List<String> names = new ArrayList<>();
+    versionsByName(transaction)
+        .forEach(
+            (name, versions) -> {
+              if (storedIds(catalog, versions).isEmpty()
+                  && Publications.of(transaction.local(), name).stream()
+                      .filter(it -> it.connector().equals(connector) && !it.isReleased())
+                      .map(Publication::lowestPosition)
+                      .max(Long::compare)
+                      .filter(position -> position <= droppedAt(catalog, versions))
+                      .isPresent()) {
+                names.add(name);
+              }
+            });
+    return names;
   }
 
-  private static boolean evicts(
-      Transaction transaction, CollectionVersion collection, RetentionRecords records) {
-    RetentionPolicy policy = records.policy();
-    return (policy != null && policy.evicts())
-        || records.get(Figure.EVICTED_DOCUMENTS) + records.get(Figure.DROPPED_DOCUMENTS) > 0
-        || transaction.markers().hasEvicted(collection.collectionId());
+  private static Map<String, List<CollectionVersion>> versionsByName(Transaction transaction) {
+    return transaction.catalog().all().stream()
+        .collect(Collectors.groupingBy(CollectionVersion::name));
+  }
+
+  private static CollectionInfo read(
+      Transaction transaction, String name, List<CollectionVersion> versions, boolean hasLost) {
+    Catalog catalog = transaction.catalog();
+    Map<String, CollectionVersion> byId = new HashMap<>();
+    versions.forEach(version -> byId.put(version.collectionId(), version));
+    long switches = 0;
+    long migrations = 0;
+    for (String id : byId.keySet()) {
+      VersionSwitches own = VersionSwitches.read(transaction.local(), id);
+      switches += own.count();
+      migrations += own.migrations();
+    }
+    boolean evicts = byId.values().stream().anyMatch(it -> EvictionHistory.evicts(transaction, it));
+    List<String> stored = storedIds(catalog, versions);
+    CollectionVersion active = catalog.activeByName(name).orElse(null);
+    boolean isInactive = active == null && !stored.isEmpty();
+    boolean isProtected = active != null && active.policy() != null;
+    long truncations =
+        active == null ? 0 : new RetentionRecords(transaction, active).get(Figure.TRUNCATION_STEPS);
+    String removals = droppedAt(catalog, versions) + "." + (truncations + migrations);
+    if (active != null && !active.collectionId().equals(stored.get(0))) {
+      removals += "." + catalog.shortId(active.collectionId()); // it has taken over the name
+    }
+    return new CollectionInfo(
+        name,
+        active != null,
+        evicts,
+        hasLost || isInactive || isProtected,
+        active != null && switches > 0 && hidesFields(active, versions),
+        isProtected,
+        isInactive ? "" : removals,
+        switches,
+        Publications.of(transaction.local(), name));
+  }
+
+  /** Returns the IDs of the collections that were not dropped, the oldest first. */
+  private static List<String> storedIds(Catalog catalog, List<CollectionVersion> versions) {
+    return versions.stream()
+        .map(CollectionVersion::collectionId)
+        .distinct()
+        .filter(id -> !catalog.isRemoved(id))
+        .sorted(Comparator.comparingInt(catalog::shortId))
+        .toList();
+  }
+
+  /** Returns the last entry of the log before the latest drop; 0 if there was none. */
+  private static long droppedAt(Catalog catalog, List<CollectionVersion> versions) {
+    return versions.stream()
+        .mapToLong(version -> catalog.removedUpTo().getOrDefault(version.collectionId(), 0L))
+        .max()
+        .orElse(0);
   }
 
   private static boolean hidesFields(CollectionVersion active, List<CollectionVersion> versions) {

@@ -1,10 +1,12 @@
 package io.defradb.db.feed;
 
 import io.defradb.db.Catalog;
+import io.defradb.db.StoredDocument;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -35,6 +37,10 @@ public interface DocumentFilter {
    * @param predicate of values by name, null for an unset field
    */
   record Test(Map<String, FieldKind> kinds, Predicate<Function<String, Value>> predicate) {
+    boolean matches(CollectionVersion collection, StoredDocument document) {
+      return predicate.test(name -> document.value(collection.indexOf(name)));
+    }
+
     /** Tests a document, given its CBOR values by field name. */
     public boolean matches(SortedMap<String, Bytes> image) {
       return predicate.test(

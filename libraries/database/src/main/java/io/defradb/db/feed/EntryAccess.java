@@ -25,6 +25,12 @@ record EntryAccess(Transaction transaction, Principal principal) {
     if (docId == null) {
       return true;
     }
+    if (entry.kind() == LogEntry.Kind.ERASURE
+        && version.policy() != null
+        && !isBeforeDrop(entry, version)
+        && new FormerReaders(transaction, version).has(principal, docId)) {
+      return true; // the principal's copy may still have earlier values
+    }
     if (version.policy() != null && !principal.isTrusted() && isBeforeDrop(entry, version)) {
       String owner = transaction.access().owner(version, docId);
       if (owner != null) {

@@ -315,6 +315,16 @@ public final class Feed {
     }
   }
 
+  /** Returns the collections that were dropped since a source connector has last read them. */
+  public List<String> unreadDrops(String connector, Principal principal) {
+    try (Transaction transaction = database.beginSynced()) {
+      return CollectionInfo.unreadDrops(transaction, connector).stream()
+          .filter(principal.rights()::mayRead)
+          .sorted()
+          .toList();
+    }
+  }
+
   /** Removes a consumer, if it exists. Erasures stop waiting for a connector of that name. */
   public synchronized void unregister(String name) {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {

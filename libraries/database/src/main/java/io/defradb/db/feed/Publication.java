@@ -48,7 +48,7 @@ public record Publication(
     return seq <= settledThrough || (obstacle.isEmpty() && seq <= lowestPosition());
   }
 
-  private long lowestPosition() {
+  long lowestPosition() {
     return erasedThrough.stream()
         .filter(seq -> seq != UNPUBLISHED)
         .min(Long::compare)

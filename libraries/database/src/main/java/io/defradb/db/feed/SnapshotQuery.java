@@ -13,18 +13,31 @@ import org.jspecify.annotations.Nullable;
  * @param deletedAfter includes documents that were deleted after this log entry; {@link
  *     Long#MAX_VALUE}: none
  * @param filter selects documents by their values, deleted ones by their last values
+ * @param view the filter of the reader's copy, which {@code filter} may narrow. It selects the
+ *     deleted documents, and the {@link OutsideDocuments} count as deleted; {@code null}: none
  */
 public record SnapshotQuery(
     List<String> collections,
     Shard shard,
     @Nullable After after,
     long deletedAfter,
-    DocumentFilter filter) {
+    DocumentFilter filter,
+    @Nullable DocumentFilter view) {
   /** The last document that was received. */
   public record After(String collectionId, String docId) {}
 
   public SnapshotQuery {
     collections = List.copyOf(collections);
+  }
+
+  /** Selects documents without a view. */
+  public SnapshotQuery(
+      List<String> collections,
+      Shard shard,
+      @Nullable After after,
+      long deletedAfter,
+      DocumentFilter filter) {
+    this(collections, shard, after, deletedAfter, filter, null);
   }
 
   /** Selects all documents except deleted ones. */

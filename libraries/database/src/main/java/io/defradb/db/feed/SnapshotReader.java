@@ -44,11 +44,13 @@ public final class SnapshotReader implements AutoCloseable {
   private final long seq;
   private final List<Segment> segments;
   private final Map<String, DocumentFilter.Test> tests;
+  private final Map<String, DocumentFilter.Test> viewTests;
   private final JsonWriter json = new JsonWriter();
   private int current = -1;
   private @Nullable DocumentCursor cursor;
   private @Nullable VersionFields fields;
   private @Nullable ErasedDocuments erased;
+  private @Nullable OutsideDocuments outside;
   private long count;
 
   /** The deleted or the active documents of one collection. */
@@ -63,6 +65,8 @@ public final class SnapshotReader implements AutoCloseable {
     this.seq = transaction.log().newestSeq();
     this.segments = segments();
     this.tests = query.filter().tests(transaction.catalog());
+    DocumentFilter view = query.view();
+    this.viewTests = view == null ? tests : view.tests(transaction.catalog());
   }
 
   private List<Segment> segments() {
@@ -122,6 +126,8 @@ public final class SnapshotReader implements AutoCloseable {
         open(segments.get(++current));
       } else if (erased != null) {
         readErased(erased, sink);
+      } else if (outside != null) {
+        readOutside(outside, sink);
       } else if (segments.get(current).isOfDeleted() && query.deletedAfter() >= seq) {
         cursor.close(); // the reader asks for erasures only
         cursor = null;
@@ -134,25 +140,41 @@ public final class SnapshotReader implements AutoCloseable {
 
   private boolean isSelected(StoredDocument document) {
     CollectionVersion collection = segments.get(current).collection();
-    DocumentFilter.Test test = tests.get(collection.name());
-    return test == null || test.predicate().test(name -> document.value(collection.indexOf(name)));
+    DocumentFilter.Test test = (document.isDeleted() ? viewTests : tests).get(collection.name());
+    return test == null || test.matches(collection, document);
   }
 
   private void readErased(ErasedDocuments documents, FeedSink sink) {
     DocId docId = documents.next();
     if (docId == null) {
       erased = null;
-    } else if (query.shard().contains(docId.text())
-        && transaction
-            .access()
-            .isAllowed(
-                principal,
-                DocumentAccess.Permission.READ,
-                segments.get(current).collection(),
-                docId)) {
+    } else if (query.shard().contains(docId.text()) && mayHaveRead(docId)) {
       documents.write(docId, seq, json);
       sink.accept(seq, json);
       count++;
+    }
+  }
+
+  private boolean mayHaveRead(DocId docId) {
+    CollectionVersion collection = segments.get(current).collection();
+    return transaction
+            .access()
+            .isAllowed(principal, DocumentAccess.Permission.READ, collection, docId)
+        || new FormerReaders(transaction, collection).has(principal, docId);
+  }
+
+  private void readOutside(OutsideDocuments documents, FeedSink sink) {
+    boolean hasMore =
+        documents.examineNext(
+            docId -> {
+              if (query.shard().contains(docId.text())) {
+                documents.write(docId, seq, json);
+                sink.accept(seq, json);
+                count++;
+              }
+            });
+    if (!hasMore) {
+      outside = null;
     }
   }
 
@@ -177,6 +199,12 @@ public final class SnapshotReader implements AutoCloseable {
     fields = VersionFields.of(collection);
     erased =
         segment.isOfDeleted() ? new ErasedDocuments(transaction.local(), collection, from) : null;
+    if (segment.isOfDeleted() && query.view() != null && query.deletedAfter() <= seq) {
+      DocumentFilter.Test view = viewTests.get(collection.name());
+      outside =
+          new OutsideDocuments(
+              transaction, principal, collection, view, query.deletedAfter(), from);
+    }
     DocumentReader documents = transaction.documents(principal);
     cursor =
         segment.isOfDeleted()
@@ -257,6 +285,9 @@ public final class SnapshotReader implements AutoCloseable {
 
   @Override
   public void close() {
+    if (outside != null) {
+      outside.close();
+    }
     if (cursor != null) {
       cursor.close();
       cursor = null;

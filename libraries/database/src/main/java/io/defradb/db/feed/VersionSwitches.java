@@ -5,34 +5,77 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
- * Counts the changes of a collection's active version after which its documents show other values,
+ * Counts the changes of a collection's versions after which its documents show other values,
  * although they have no new commits. A new field is no such change.
+ *
+ * @param count the number of all such changes
+ * @param migrations the number of those that involve a migration, which can also hide documents
  */
-public final class VersionSwitches {
-  private VersionSwitches() {}
-
+public record VersionSwitches(long count, long migrations) {
   /**
-   * Notes a change of the active version.
+   * Notes what a transaction has changed in a collection that existed before.
    *
-   * @param isNew whether the version was added together with its activation
+   * @param before all versions of the collection at the transaction's start
+   * @param after all versions at its end
    */
   public static void note(
-      LocalState local, CollectionVersion former, CollectionVersion active, boolean isNew) {
-    long count = count(local, active.collectionId());
-    boolean mayShowHiddenValues = count > 0 && !isNew;
-    if (lacksFieldOf(active, former) || mayShowHiddenValues || active.transformJson() != null) {
+      LocalState local,
+      List<CollectionVersion> before,
+      List<CollectionVersion> after,
+      CollectionVersion active) {
+    CollectionVersion former =
+        before.stream().filter(CollectionVersion::isActive).findFirst().orElse(null);
+    boolean isSwitched = former == null || !former.versionId().equals(active.versionId());
+    boolean isNew = before.stream().noneMatch(it -> it.versionId().equals(active.versionId()));
+    boolean isExtended = former != null && isNew;
+    boolean isMigrated =
+        !migrationsOf(before, before).equals(migrationsOf(after, before))
+            || (isExtended
+                ? active.transformJson() != null
+                : isSwitched && !migrationsOf(after, after).isEmpty());
+    if (!isSwitched && !isMigrated) {
+      return;
+    }
+    VersionSwitches stored = read(local, active.collectionId());
+    boolean mayShowHiddenValues = stored.count > 0 && !isNew;
+    // After a deactivation, any version may have been the last active one.
+    if (former == null || lacksFieldOf(active, former) || mayShowHiddenValues || isMigrated) {
       local.put(
           Space.VERSION_SWITCH,
           key(active.collectionId()),
-          new ByteSink().varint(count + 1).toBytes());
+          new ByteSink()
+              .varint(stored.count + 1)
+              .varint(stored.migrations + (isMigrated ? 1 : 0))
+              .toBytes());
     }
   }
 
-  static long count(LocalState local, String collectionId) {
+  /** Returns by version ID the migrations of those versions whose IDs are in {@code among}. */
+  private static Map<String, String> migrationsOf(
+      List<CollectionVersion> versions, List<CollectionVersion> among) {
+    Map<String, String> migrations = new HashMap<>();
+    for (CollectionVersion version : versions) {
+      String migration = version.transformJson();
+      if (migration != null
+          && among.stream().anyMatch(it -> it.versionId().equals(version.versionId()))) {
+        migrations.put(version.versionId(), migration);
+      }
+    }
+    return migrations;
+  }
+
+  static VersionSwitches read(LocalState local, String collectionId) {
     byte[] stored = local.get(Space.VERSION_SWITCH, key(collectionId));
-    return stored == null ? 0 : new ByteSource(stored).varint();
+    if (stored == null) {
+      return new VersionSwitches(0, 0);
+    }
+    var in = new ByteSource(stored);
+    return new VersionSwitches(in.varint(), in.isAtEnd() ? 0 : in.varint());
   }
 
   static boolean lacksFieldOf(CollectionVersion version, CollectionVersion other) {

@@ -26,6 +26,7 @@ import io.defradb.db.apply.CommitList;
 import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.TransactionCatalog;
+import io.defradb.db.feed.FormerReaders;
 import io.defradb.db.feed.VersionSwitches;
 import io.defradb.db.fetch.StoreCommits;
 import io.defradb.db.fetch.StoreReader;
@@ -48,8 +49,10 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -347,13 +350,17 @@ final class StoreTransaction implements Transaction {
     commits.add(Commit.ofEntry(entry));
   }
 
-  /** Counts the switches of active versions in this transaction. */
+  /** Counts the switches of active versions and of migrations in this transaction. */
   void noteVersionSwitches() {
+    Set<String> changed = new HashSet<>();
+    for (String versionId : catalog.changedVersions()) {
+      catalog.anyByVersionId(versionId).ifPresent(version -> changed.add(version.collectionId()));
+    }
     for (CollectionVersion active : catalog.active()) {
-      CollectionVersion former = firstCatalog.activeById().get(active.collectionId());
-      if (former != null && !former.versionId().equals(active.versionId())) {
-        boolean isNew = !firstCatalog.versions().containsKey(active.versionId());
-        VersionSwitches.note(local(), former, active, isNew);
+      String id = active.collectionId();
+      if (changed.contains(id) && firstCatalog.shortIds().containsKey(id)) {
+        VersionSwitches.note(
+            local(), firstCatalog.versionsOf(id), catalog.state().versionsOf(id), active);
       }
     }
   }
@@ -367,7 +374,7 @@ final class StoreTransaction implements Transaction {
       var key = new DocumentRights.Key(relationship.relation(), actor);
       noteChange(collection, docId, actor, rights().lostBy(collection, docId, key));
     } else if (rights().isShared()) {
-      noteAccess(collection, docId, null);
+      logAccess(collection, docId, null);
     }
   }
 
@@ -375,7 +382,10 @@ final class StoreTransaction implements Transaction {
     // A document that this transaction adds has had no readers.
     LostReaders former = reader.wasStored(version, docId) ? lost : LostReaders.NONE;
     var change = new RelationshipChange(List.of(actor), former.actors(), former.exceptions());
-    noteAccess(version, docId, change);
+    if (!former.actors().isEmpty()) {
+      new FormerReaders(this, version).add(docId, change);
+    }
+    logAccess(version, docId, change);
   }
 
   private void noteReceivedRights(
@@ -395,11 +405,11 @@ final class StoreTransaction implements Transaction {
   }
 
   @Override
-  public void noteAccess(CollectionVersion collection, DocId docId) {
-    noteAccess(collection, docId, null);
+  public void noteAccess(CollectionVersion collection, DocId docId, LostReaders lost) {
+    noteChange(collection, docId, "*", lost);
   }
 
-  private void noteAccess(
+  private void logAccess(
       CollectionVersion collection, DocId docId, @Nullable RelationshipChange change) {
     reader
         .tip(collection, docId) // a document can be registered without being stored on this node

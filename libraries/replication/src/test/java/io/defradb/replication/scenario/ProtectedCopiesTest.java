@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.defradb.acp.DocumentAccess.Relationship;
 import io.defradb.acp.DocumentRights;
+import io.defradb.acp.LostReaders;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
@@ -183,7 +184,10 @@ class ProtectedCopiesTest {
       case GOSSIP -> {
         to.replication().documents().add(notes.stream().map(DocId::text).toList());
         notes.forEach(
-            note -> change(from, (transaction, type) -> transaction.noteAccess(type, note)));
+            note ->
+                change(
+                    from,
+                    (transaction, type) -> transaction.noteAccess(type, note, LostReaders.NONE)));
       }
       case DOCUMENT_SYNC -> {
         run(2);

@@ -1,0 +1,60 @@
+package io.defradb.db.feed;
+
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.schema.CollectionVersion;
+import java.util.Set;
+
+/**
+ * Decides whether a collection has ever evicted documents, so that a copy may be the only one that
+ * has them. The answer outlasts a drop, which ends the records of retention.
+ */
+public final class EvictionHistory {
+  private EvictionHistory() {}
+
+  /** Records the answer for collections that are about to be dropped, given by their IDs. */
+  public static void beforeDrop(Transaction transaction, Set<String> collectionIds) {
+    for (CollectionVersion version : transaction.catalog().all()) {
+      String id = version.collectionId();
+      if (!collectionIds.contains(id)) {
+        continue;
+      }
+      if (evicts(transaction, version)) {
+        transaction.local().delete(Space.PLAIN_DROP, key(id));
+      } else {
+        transaction.local().put(Space.PLAIN_DROP, key(id), new byte[0]);
+      }
+    }
+  }
+
+  /** Returns whether a collection has evicted documents, or has a policy that evicts. */
+  static boolean evicts(Transaction transaction, CollectionVersion collection) {
+    String id = collection.collectionId();
+    if (mayHaveEvictedBeforeDrop(transaction, id)) {
+      return true;
+    }
+    if (transaction.catalog().isRemoved(id)) {
+      return false;
+    }
+    var records = new RetentionRecords(transaction, collection);
+    RetentionPolicy policy = records.policy();
+    return (policy != null && policy.evicts())
+        || records.get(Figure.EVICTED_DOCUMENTS) + records.get(Figure.DROPPED_DOCUMENTS) > 0
+        || transaction.markers().hasEvicted(id);
+  }
+
+  /** Every eviction raises the floor, but so do truncations and cuts of the history. */
+  private static boolean mayHaveEvictedBeforeDrop(Transaction transaction, String id) {
+    return transaction.catalog().removedUpTo().getOrDefault(id, 0L) > 0
+        && transaction.local().get(Space.PLAIN_DROP, key(id)) == null
+        && FeedFloors.read(transaction.local()).containsKey(id);
+  }
+
+  private static byte[] key(String collectionId) {
+    return new ByteSink().text(collectionId).toBytes();
+  }
+}
