@@ -5,6 +5,7 @@ import io.defradb.connect.source.offset.Lineage;
 import io.defradb.connect.source.offset.Revision;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
+import io.defradb.connect.source.offset.View;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
@@ -13,15 +14,18 @@ import io.defradb.error.DefraException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Asks the node periodically for the changes of collections that have no entries in the feed, and
- * brings the topics up to date. A truncation, a drop or a restore causes a repeated snapshot, and a
- * switch of the active version an incremental one. For the task's thread.
+ * brings the topics up to date. A truncation, a drop, a restore or a change of the connector's
+ * {@link View} causes a repeated snapshot, and a switch of the active version an incremental one.
+ * For the task's thread.
  */
 final class CollectionMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionMonitor.class);
@@ -35,6 +39,9 @@ final class CollectionMonitor {
 
   /** The positions up to which partitions are streamed before their snapshots are repeated. */
   private final Map<SourcePartition, Long> catchingUp = new HashMap<>();
+
+  /** The partitions whose changed view was logged, because no snapshot can follow it. */
+  private final Set<SourcePartition> outdated = new HashSet<>();
 
   private ResumePlan.Feed feed = new ResumePlan.Feed("", 0, 0);
   private long dueAt;
@@ -56,6 +63,17 @@ final class CollectionMonitor {
       LOG.warn(
           "The node at {} does not report grants, revocations, truncations, drops, version switches, or documents that leave a filter. Upgrade it, or copies of its collections can stay out of date",
           settings.node().url());
+    }
+    if (settings.format() == OutputFormat.COMMIT) {
+      planned.collections().forEach(CollectionMonitor::warnOfProtectedCommits);
+    }
+  }
+
+  private static void warnOfProtectedCommits(String collection, CollectionState state) {
+    if (!state.view().reader().isEmpty()) {
+      LOG.warn(
+          "{} has a policy, and output.format=commit has no records for grants and revocations. The topic lacks the commits from before a grant, and keeps those of revoked documents. Use output.format=envelope for a copy",
+          collection);
     }
   }
 
@@ -107,7 +125,7 @@ final class CollectionMonitor {
     Map<SourcePartition, SourceOffset.Streaming> due = new HashMap<>();
     positions.forEach(
         (partition, at) -> {
-          if (!needsSweep(partition, at)) {
+          if (!needsSweep(partition, at) && !needsOtherDocuments(partition, at)) {
             catchingUp.remove(partition);
             adopt(partition, at);
           } else if (at.seq() >= catchingUp.computeIfAbsent(partition, key -> feed.newest())) {
@@ -128,11 +146,21 @@ final class CollectionMonitor {
 
   /** Returns whether documents are gone without events, and a snapshot can tell consumers that. */
   private boolean needsSweep(SourcePartition partition, SourceOffset at) {
-    Revision sent = at.lineage().revision();
-    return sent.isKnown()
-        && !sent.removals().equals(removals(feed, partition))
+    return hasRemovals(partition, at)
         && takesSnapshots(partition)
         && snapshots.canBeComplete(feed, partition, at);
+  }
+
+  private boolean hasRemovals(SourcePartition partition, SourceOffset at) {
+    Revision sent = at.lineage().revision();
+    return sent.isKnown() && !sent.removals().equals(removals(feed, partition));
+  }
+
+  /** Returns whether the view has changed, and a snapshot can bring the topic up to date. */
+  private boolean needsOtherDocuments(SourcePartition partition, SourceOffset at) {
+    return at.lineage().view().hasChangedDocuments()
+        && takesSnapshots(partition)
+        && feed.stateOf(partition).exists();
   }
 
   private boolean takesSnapshots(SourcePartition partition) {
@@ -142,19 +170,35 @@ final class CollectionMonitor {
   }
 
   private void repeat(SourcePartition partition, SourceOffset.Streaming at) {
-    LOG.info("Repeating the snapshot of {} after a truncation, a drop or a restore", partition);
+    LOG.info("Repeating the snapshot of {} after a change without commits", partition);
     CollectionState state = feed.stateOf(partition);
     if (!state.exists()) {
       snapshots.addEmpty(feed, partition, at.withIncremental(null));
       return;
     }
+    if (!needsSweep(partition, at)) {
+      warnOfRemovals(partition, at);
+    }
+    View sent = at.lineage().view();
+    if (sent.hasChangedReader()) {
+      LOG.warn(
+          "The connector reads {} with another identity. Documents that only the former identity may read stay in the topic, and miss later changes and erasures. Share them with the new identity, or remove them from the copies",
+          partition);
+    }
+    if (sent.hasChangedDocuments() && settings.filter().listsDocuments()) {
+      LOG.warn(
+          "Documents of {} that document.include.list or document.exclude.list now leaves out stay in the topic. Remove them from the copies",
+          partition);
+    }
+    long deletedAfter = sent.hasChangedDocuments() ? 0 : at.seq();
     boolean isLossless = settings.omissions().of(partition.collection()).isEmpty();
     Lineage lineage =
         at.lineage()
             .with(state.revision())
+            .with(state.view())
             .withCompleteAfter(isLossless ? 0 : SourceOffset.INCOMPLETE);
     snapshots.add(
-        feed, partition, SourceOffset.Snapshotting.begin(at.feedId(), at.seq()).with(lineage));
+        feed, partition, SourceOffset.Snapshotting.begin(at.feedId(), deletedAfter).with(lineage));
   }
 
   /** Stores the collection's state in the offsets of a partition that stays in the stream. */
@@ -165,12 +209,9 @@ final class CollectionMonitor {
     if (!current.isKnown()) {
       return;
     }
-    Lineage lineage = at.lineage().evicting(state.evicts()).with(current);
-    if (sent.isKnown() && !sent.removals().equals(current.removals())) {
-      LOG.warn(
-          "Documents of {} may be gone after a truncation, a drop or a restore. They stay in the topic, because the settings or the collection allow no complete snapshot",
-          partition);
-    }
+    Lineage lineage =
+        at.lineage().evicting(state.evicts()).with(current).with(adoptView(partition, at));
+    warnOfRemovals(partition, at);
     if (sent.isKnown() && !sent.values().equals(current.values()) && state.exists()) {
       if (takesSnapshots(partition)) {
         streams.readAgain(partition);
@@ -182,5 +223,30 @@ final class CollectionMonitor {
       }
     }
     streams.noteLineage(partition, lineage);
+  }
+
+  /** Returns the view for further offsets. Changed documents stay marked until a snapshot. */
+  private View adoptView(SourcePartition partition, SourceOffset at) {
+    View current = feed.stateOf(partition).view();
+    View view = at.lineage().view().merge(current);
+    if (view.hasChangedDocuments() && !takesSnapshots(partition) && outdated.add(partition)) {
+      LOG.warn(
+          "The filter or the identity with which {} is read has changed. The topic lacks the documents that this adds, and keeps those that it removes, until the settings allow a snapshot, as snapshot.mode=initial does",
+          partition);
+    }
+    if (view.hasChangedFields()) {
+      LOG.warn(
+          "The field lists or masks of {} have changed. Unchanged documents keep their former fields in the topic, until the signal execute-snapshot sends them again",
+          partition);
+    }
+    return view.withFieldsOf(current);
+  }
+
+  private void warnOfRemovals(SourcePartition partition, SourceOffset at) {
+    if (hasRemovals(partition, at)) {
+      LOG.warn(
+          "Documents of {} may be gone after a truncation, a drop, a migration or a restore. They stay in the topic, because the settings or the collection allow no complete snapshot",
+          partition);
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.defradb.connect.hubs.Hub;
 import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.source.settings.CollectionSelector;
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
 import io.defradb.error.DefraException;
 import java.time.Clock;
 import java.time.Duration;
@@ -31,6 +32,7 @@ final class CollectionWatch implements AutoCloseable {
   private static final Duration DROP_GRACE = Duration.ofSeconds(45);
 
   private final List<DefraClient> clients;
+  private final SourceSettings settings;
   private final CollectionSelector choice;
   private final Duration every;
   private final Runnable onChange;
@@ -38,6 +40,7 @@ final class CollectionWatch implements AutoCloseable {
   private final Thread thread;
   private final Map<String, Long> missingSince = new HashMap<>();
   private List<String> known = List.of();
+  private volatile boolean hasReadDrops;
 
   /**
    * @param onChange called on the watch's thread
@@ -47,6 +50,7 @@ final class CollectionWatch implements AutoCloseable {
         settings.node().hasHubs()
             ? new HubGroup(settings.node()).all().stream().map(Hub::probes).toList()
             : List.of(settings.node().client(Clock.systemUTC()));
+    this.settings = settings;
     this.choice = settings.choice();
     this.every = settings.discovery();
     this.onChange = onChange;
@@ -58,8 +62,12 @@ final class CollectionWatch implements AutoCloseable {
   List<String> refresh() throws InterruptedException {
     List<String> names = new ArrayList<>();
     try {
-      for (JsonNode collection : collections()) {
+      for (JsonNode collection : get("/collections")) {
         names.add(collection.path("schema").path("Name").asText());
+      }
+      if (!hasReadDrops) {
+        readDrops();
+        hasReadDrops = true;
       }
     } catch (DefraException e) {
       long failed = failures.incrementAndGet();
@@ -72,10 +80,32 @@ final class CollectionWatch implements AutoCloseable {
     return update(names, System.nanoTime());
   }
 
+  /** Lets the tasks report the drops that have happened while the connector was stopped. */
+  private void readDrops() throws InterruptedException {
+    String path = "/changes/info?connector=" + DefraClient.encode(settings.name());
+    for (JsonNode dropped : get(path).path("dropped")) {
+      String name = dropped.asText();
+      if (!choice.has(name)) {
+        continue;
+      }
+      if (settings.snapshotMode() == SnapshotMode.ALWAYS) { // its snapshot would wait for the type
+        LOG.warn(
+            "The collection {} was dropped while the connector was stopped. Its documents stay in the topic until the connector runs with snapshot.mode=initial",
+            name);
+      } else {
+        noteMissing(name, System.nanoTime());
+      }
+    }
+  }
+
+  private synchronized void noteMissing(String name, long now) {
+    missingSince.putIfAbsent(name, now);
+  }
+
   /** Returns the selected collections, given those that the node has at a time in nanoseconds. */
   synchronized List<String> update(List<String> present, long now) {
     SortedSet<String> names = new TreeSet<>(present);
-    known.forEach(name -> missingSince.putIfAbsent(name, now));
+    known.forEach(name -> noteMissing(name, now));
     missingSince.keySet().removeAll(names);
     missingSince.values().removeIf(since -> now - since > DROP_GRACE.toNanos());
     names.addAll(missingSince.keySet());
@@ -83,16 +113,16 @@ final class CollectionWatch implements AutoCloseable {
     return known;
   }
 
-  /** Returns the collections of the first hub that responds. */
-  private JsonNode collections() throws InterruptedException {
+  /** Returns the response of the first hub that responds. */
+  private JsonNode get(String path) throws InterruptedException {
     for (DefraClient client : clients.subList(0, clients.size() - 1)) {
       try {
-        return client.call("GET", "/collections", null);
+        return client.call("GET", path, null);
       } catch (DefraException e) {
         LOG.debug("Requesting the collections from the next hub: {}", e.getMessage());
       }
     }
-    return clients.get(clients.size() - 1).call("GET", "/collections", null);
+    return clients.get(clients.size() - 1).call("GET", path, null);
   }
 
   private synchronized List<String> known() {

@@ -7,10 +7,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The Kafka Connect {@code SourceTask} that reads snapshots and the change feed of a DefraDB node
@@ -18,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * each of its hub groups. One thread calls it, except for the reports of commits.
  */
 public final class DefraSourceTask extends SourceTask {
+  private static final Logger LOG = LoggerFactory.getLogger(DefraSourceTask.class);
+
+  private final AtomicBoolean hasDroppedHeartbeat = new AtomicBoolean();
   private final List<StartedSource> started = new ArrayList<>();
   private final Acknowledgements acknowledgements = new Acknowledgements();
 
@@ -50,6 +56,12 @@ public final class DefraSourceTask extends SourceTask {
   @Override
   public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
     acknowledgements.acknowledge(record, metadata != null);
+    if (metadata == null
+        && Heartbeats.isHeartbeat(record)
+        && !hasDroppedHeartbeat.getAndSet(true)) {
+      LOG.warn(
+          "A transform or errors.tolerance=all has dropped a heartbeat, so Kafka Connect may not store its offset. A connector that began without a snapshot then misses the changes during a restart, and evictions and erasures wait. Let the records of the heartbeat topic pass");
+    }
   }
 
   @Override

@@ -40,6 +40,10 @@ final class Heartbeats {
     this.clock = clock;
   }
 
+  static boolean isHeartbeat(SourceRecord record) {
+    return VALUE.equals(record.valueSchema());
+  }
+
   /** Returns the records whose interval has elapsed. */
   List<SourceRecord> due(Map<SourcePartition, SourceOffset.Streaming> offsets) {
     List<SourceRecord> records = new ArrayList<>();

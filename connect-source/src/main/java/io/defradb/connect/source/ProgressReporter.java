@@ -49,6 +49,15 @@ final class ProgressReporter {
     feedRetention = new FeedRetention(readerName, client, System::nanoTime);
   }
 
+  /** Reports only the derived IDs, for a task that cannot continue at its offsets. */
+  void reportDerivedFeeds(DefraClient client, ResumePlan.Feed feed, DerivedFeeds next)
+      throws InterruptedException {
+    restart(client, next);
+    ObjectNode report = delivery.report(feed, Map.of());
+    publications.addTo(report, offsets.of(offsets.read(), feed), Map.of(), next);
+    feedRetention.renew(feed.id(), List.of(), 0, report);
+  }
+
   /** Returns whether a report is due. The node learns early that a partition was published. */
   boolean isDue() {
     return feedRetention.isDue()

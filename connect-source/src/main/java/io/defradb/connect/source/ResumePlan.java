@@ -9,6 +9,7 @@ import io.defradb.connect.source.settings.SnapshotStart;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,7 +103,7 @@ final class ResumePlan {
     this.isReadAgain = isReadAgain;
     this.published = published;
     stored.forEach((partition, offset) -> lineages.put(partition, offset.lineage().restarted()));
-    this.isPutBack = lastRead(known) > feed.newest();
+    this.isPutBack = lastRead(this.stored.values(), feed, known) > feed.newest();
     this.derivedFeeds = isPutBack ? known.next(feed.id()) : known;
     for (SourcePartition sourcePartition : sourcePartitions) {
       SourceOffset offset = this.stored.get(sourcePartition);
@@ -134,6 +135,7 @@ final class ResumePlan {
             .lineage()
             .withCompleteAfter(completeAfter(partition, start))
             .with(derivedFeeds)
+            .with(start.lineage().view().merge(state.view()))
             .evicting(state.evicts());
     return lineage.revision().isKnown() ? lineage : lineage.with(state.revision());
   }
@@ -204,9 +206,9 @@ final class ResumePlan {
     }
   }
 
-  /** Returns the largest number of this feed that any partition has read. */
-  private long lastRead(DerivedFeeds latest) {
-    return stored.values().stream()
+  /** Returns the largest number of a feed that any partition has read. */
+  static long lastRead(Collection<SourceOffset> offsets, Feed feed, DerivedFeeds latest) {
+    return offsets.stream()
         .filter(offset -> offset.feedId().equals(feed.id()) && !isSuperseded(offset, latest))
         .mapToLong(SourceOffset::lastSeq)
         .max()
@@ -236,7 +238,7 @@ final class ResumePlan {
               + " ends at seq "
               + feed.newest()
               + ", but has been read up to "
-              + lastRead(DerivedFeeds.NONE)
+              + lastRead(stored.values(), feed, DerivedFeeds.NONE)
               + ": the node was restored from an older backup, and reuses sequence numbers. Stop it"
               + " and run defradb renew-feed; set snapshot.mode=when_needed for a new snapshot.");
     }

@@ -20,12 +20,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides where each partition of a task resumes. It chooses the hub, translates the stored offsets
  * into that node's feed, and makes a {@link ResumePlan}. For the task's thread.
  */
 final class ResumePlanner {
+  private static final Logger LOG = LoggerFactory.getLogger(ResumePlanner.class);
+
   /** The phrases with which nodes of all releases report that entries have expired. */
   private static final List<String> EXPIRY_PHRASES =
       List.of("have expired", "retention has removed", "no longer kept");
@@ -107,6 +111,11 @@ final class ResumePlanner {
     }
   }
 
+  /** Returns the derived IDs for the next plan; none unless the feed may reuse numbers. */
+  DerivedFeeds afterRejection() {
+    return afterRejection;
+  }
+
   /**
    * Makes a plan. It can be repeated if the node becomes unavailable.
    *
@@ -132,6 +141,13 @@ final class ResumePlanner {
     Set<SourcePartition> published = new HashSet<>(sourcePartitions);
     published.removeIf(
         partition -> states.stream().noneMatch(state -> state.hasPublished(partition)));
+    if (!isReadAgain) {
+      warnOfReset(published, resumed);
+    }
+    if (!settings.snapshotMode().isRepeated()
+        && ResumePlan.lastRead(resumed.values(), feed, derivedFeeds) > feed.newest()) {
+      afterRejection = derivedFeeds.next(feed.id()); // the plan rejects such offsets
+    }
     var plan =
         new ResumePlan(
             settings, sourcePartitions, resumed, feed, isReadAgain, derivedFeeds, published);
@@ -162,6 +178,20 @@ final class ResumePlanner {
         (partition, at) ->
             plan.replays().containsKey(partition) ? at.with(at.lineage().unsealed()) : at);
     return new Resume(plan, unstored);
+  }
+
+  /** Only the offsets show whether the node's files were replaced by an older copy. */
+  private void warnOfReset(
+      Set<SourcePartition> published, Map<SourcePartition, SourceOffset> resumed) {
+    if (published.stream().anyMatch(partition -> !isSealed(resumed.get(partition)))) {
+      LOG.warn(
+          "The offsets of {} were reset or altered, so it cannot tell whether the node is an older copy. If you have copied the node's files back, stop it and run defradb renew-feed, or consumers ignore its new changes",
+          settings.name());
+    }
+  }
+
+  private static boolean isSealed(@Nullable SourceOffset offset) {
+    return offset != null && offset.lineage().isSealed();
   }
 
   /** Returns the collections at this node, and at the other hubs if a partition has no offset. */

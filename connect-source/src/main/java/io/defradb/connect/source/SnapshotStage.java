@@ -1,6 +1,7 @@
 package io.defradb.connect.source;
 
 import io.defradb.client.DefraClient;
+import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
@@ -105,6 +106,12 @@ final class SnapshotStage implements AutoCloseable {
             isMarked ? markers(feed) : null,
             isMarked && canBeComplete(feed, partition, from),
             from));
+    if (from.isRepeated()
+        && CollectionFilters.of(settings.start().filters(), partition.collection()).isPresent()) {
+      LOG.warn(
+          "The repeated snapshot of {} omits the documents outside snapshot.filter, even if they have changed. The signal execute-snapshot sends them",
+          partition);
+    }
     if (!from.parts().isEmpty()) {
       LOG.info("Resuming the snapshot of {}", partition);
     }

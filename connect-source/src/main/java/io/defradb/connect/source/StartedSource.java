@@ -1,5 +1,6 @@
 package io.defradb.connect.source;
 
+import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
@@ -98,9 +99,27 @@ final class StartedSource implements AutoCloseable {
       } else if (Backoff.isRetryable(e)) {
         retryAt = System.nanoTime() + backoff.failed(e).toNanos();
       } else {
+        if (e.code() == ErrorCode.FEED_GONE) {
+          parts.planner.noteGone(e);
+          reportReuse();
+        }
         throw new ConnectException(explained(e), e);
       }
       return List.of();
+    } catch (ConnectException e) {
+      reportReuse();
+      throw e;
+    }
+  }
+
+  /**
+   * If the feed reuses numbers, leaves its next derived ID at the node, because the operator of a
+   * failed task may reset the offsets.
+   */
+  private void reportReuse() throws InterruptedException {
+    DerivedFeeds next = parts.planner.afterRejection();
+    if (!next.equals(DerivedFeeds.NONE)) {
+      parts.reporter.reportDerivedFeeds(parts.client(), parts.planner.feed(), next);
     }
   }
 

@@ -32,6 +32,9 @@ class OmissionsTest {
     "output.format,document,false",
     "errors.tolerance,ALL,true",
     "producer.override.acks,1,true",
+    "value.converter,org.apache.kafka.connect.storage.StringConverter,true",
+    "value.converter,io.confluent.connect.protobuf.ProtobufConverter,true",
+    "value.converter,org.apache.kafka.connect.json.JsonConverter,false",
     "transforms,unknown,true",
     "transforms,route,false"
   })

@@ -1,10 +1,12 @@
 package io.defradb.connect.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.UnsafeSettings;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -72,6 +74,16 @@ class UnsafeSettingsTest {
       })
   void givenSimilarSettingsThatAreSafe_whenValidated_thenTheyAreAccepted(String settings) {
     assertThat(errors(settings)).isEmpty();
+  }
+
+  @Test
+  void givenFilteredCommits_thenValidationRejectsThemAndAnExistingTaskStarts() {
+    String settings = "output.format=commit collection.filter={\"A\":{}}";
+
+    assertThat(errors(settings).get("collection.filter")).contains("gets no delete");
+
+    var stored = new UnsafeSettings(SourceSettings.of(parsed(settings)), parsed(settings));
+    assertThatCode(stored::requireNone).doesNotThrowAnyException();
   }
 
   @Test

@@ -18,6 +18,7 @@ import java.util.zip.CRC32;
  * @param derivedFeeds the IDs under which feeds are published
  * @param hasEvicted whether a node has ever reported that the collection evicts documents
  * @param revision the state of the collection that the events have reached
+ * @param view the conditions under which the events were sent
  */
 public record Lineage(
     String supersedes,
@@ -26,15 +27,24 @@ public record Lineage(
     boolean isSealed,
     DerivedFeeds derivedFeeds,
     boolean hasEvicted,
-    Revision revision) {
+    Revision revision,
+    View view) {
   /** The lineage of an offset about whose past nothing is known. */
   public static final Lineage NONE =
       new Lineage(
-          "", false, SourceOffset.INCOMPLETE, false, DerivedFeeds.NONE, false, Revision.UNKNOWN);
+          "",
+          false,
+          SourceOffset.INCOMPLETE,
+          false,
+          DerivedFeeds.NONE,
+          false,
+          Revision.UNKNOWN,
+          View.UNKNOWN);
 
   private static final String DERIVED_FEEDS = "derivedFeeds";
   private static final String EVICTED = "evicted";
   private static final String REVISION = "revision";
+  private static final String VIEW = "view";
 
   public Lineage superseding(String sourcePartitions) {
     return new Lineage(
@@ -44,12 +54,14 @@ public record Lineage(
         isSealed,
         derivedFeeds,
         hasEvicted,
-        revision);
+        revision,
+        view);
   }
 
   /** Returns a sealed lineage. */
   public Lineage withCompleteAfter(long after) {
-    return new Lineage(supersedes, isTranslated, after, true, derivedFeeds, hasEvicted, revision);
+    return new Lineage(
+        supersedes, isTranslated, after, true, derivedFeeds, hasEvicted, revision, view);
   }
 
   public Lineage unsealed() {
@@ -60,17 +72,30 @@ public record Lineage(
         false,
         derivedFeeds,
         hasEvicted,
-        revision);
+        revision,
+        view);
   }
 
   public Lineage with(DerivedFeeds feeds) {
     return new Lineage(
-        supersedes, isTranslated, completeAfter, isSealed, feeds, hasEvicted, revision);
+        supersedes, isTranslated, completeAfter, isSealed, feeds, hasEvicted, revision, view);
   }
 
   public Lineage with(Revision other) {
     return new Lineage(
-        supersedes, isTranslated, completeAfter, isSealed, derivedFeeds, hasEvicted, other);
+        supersedes, isTranslated, completeAfter, isSealed, derivedFeeds, hasEvicted, other, view);
+  }
+
+  public Lineage with(View other) {
+    return new Lineage(
+        supersedes,
+        isTranslated,
+        completeAfter,
+        isSealed,
+        derivedFeeds,
+        hasEvicted,
+        revision,
+        other);
   }
 
   /** Returns the lineage after a node has reported whether the collection evicts. */
@@ -82,19 +107,20 @@ public record Lineage(
         isSealed,
         derivedFeeds,
         hasEvicted || evicts,
-        revision);
+        revision,
+        view);
   }
 
   /** Returns the facts that outlast a new start of the partition. */
   public Lineage restarted() {
-    return NONE.superseding(supersedes).with(derivedFeeds).evicting(hasEvicted);
+    return NONE.superseding(supersedes).with(derivedFeeds).evicting(hasEvicted).with(view);
   }
 
   /** Returns the lineage in another hub's feed, where sequence numbers mean something else. */
   Lineage translated() {
     long after = completeAfter == 0 ? 0 : SourceOffset.INCOMPLETE;
     return new Lineage(
-        supersedes, true, after, isSealed, derivedFeeds, hasEvicted, Revision.UNKNOWN);
+        supersedes, true, after, isSealed, derivedFeeds, hasEvicted, Revision.UNKNOWN, view);
   }
 
   /** Returns the lineage of a partition that has documents of both partitions. */
@@ -106,7 +132,8 @@ public record Lineage(
         isSealed && other.isSealed,
         derivedFeeds.merge(other.derivedFeeds),
         hasEvicted || other.hasEvicted,
-        revision.merge(other.revision));
+        revision.merge(other.revision),
+        view.merge(other.view));
   }
 
   /** Adds the entries to a map that has the position of an offset. */
@@ -129,6 +156,9 @@ public record Lineage(
     if (revision.isKnown()) {
       map.put(REVISION, revision.toText());
     }
+    if (!view.equals(View.UNKNOWN)) {
+      map.put(VIEW, view.toText());
+    }
   }
 
   static Lineage parse(Map<String, ?> map) {
@@ -142,7 +172,8 @@ public record Lineage(
                 ? DerivedFeeds.parse(text)
                 : DerivedFeeds.NONE,
             Boolean.TRUE.equals(map.get(EVICTED)),
-            map.get(REVISION) instanceof String text ? Revision.parse(text) : Revision.UNKNOWN);
+            map.get(REVISION) instanceof String text ? Revision.parse(text) : Revision.UNKNOWN,
+            map.get(VIEW) instanceof String text ? View.parse(text) : View.UNKNOWN);
     return map.get(SourceOffset.COMPLETE_AFTER) instanceof String text
             && text.endsWith(checksum(map))
         ? lineage.withCompleteAfter(Long.parseLong(text.substring(0, text.indexOf('@'))))

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.settings;
 
+import io.defradb.connect.source.filter.CollectionFilters;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -59,6 +60,18 @@ public record ChangeFilter(
   static boolean isListed(Collection<String> list, String collection, List<String> names) {
     return names.stream()
         .anyMatch(name -> list.contains(name) || list.contains(collection + "." + name));
+  }
+
+  /** Returns {@link #matching} without other collections: an empty object if it has no filter. */
+  public String matchingOf(String collection) {
+    return CollectionFilters.object(matching)
+        .map(filters -> filters.retain(collection).toString())
+        .orElse("{}");
+  }
+
+  /** Returns whether lists of DocIDs select the documents. */
+  public boolean listsDocuments() {
+    return !docIds.isEmpty() || !docIdsExcluded.isEmpty();
   }
 
   /** Returns this filter with other conditions on values. */

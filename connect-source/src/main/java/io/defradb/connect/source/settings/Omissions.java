@@ -9,8 +9,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
@@ -20,6 +22,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 public final class Omissions {
   private static final String ACKS = "producer.override.acks";
   private static final String TOLERANCE = "errors.tolerance";
+  private static final String CONVERTER = "value.converter";
   private static final String OWN = "io.defradb.connect.source.transform.";
   private static final String EXTRACT = OWN + "ExtractNewDocumentState";
   private static final String INSERT_HEADER = "org.apache.kafka.connect.transforms.InsertHeader";
@@ -48,7 +51,7 @@ public final class Omissions {
     this.filter = ChangeFilter.of(config);
     this.format = EventConfigKeys.eventFormat(config);
     this.snapshotFilters = SnapshotConfigKeys.start(config).filters();
-    this.ofAllValues = ofAllValues(filter, format);
+    this.ofAllValues = first(ofAllValues(filter, format), ofConverter(given));
     String ofProducer = ofProducer(given);
     this.ofAllDocuments =
         first(
@@ -138,6 +141,20 @@ public final class Omissions {
         : "";
   }
 
+  /** Finds a converter that cannot tell a null from another value, or that only prints values. */
+  private static String ofConverter(Map<String, String> given) {
+    Map<?, ?> own =
+        value(given, CONVERTER).isEmpty() ? WorkerFile.read().orElseGet(Properties::new) : given;
+    String converter = value(own, CONVERTER);
+    boolean keepsNulls =
+        Stream.of(".optional.for.nullables", ".wrapper.for.nullables")
+            .anyMatch(key -> Boolean.parseBoolean(value(own, CONVERTER + key)));
+    return converter.endsWith("StringConverter")
+            || (converter.endsWith("ProtobufConverter") && !keepsNulls)
+        ? CONVERTER + "=" + converter
+        : "";
+  }
+
   private static String ofConnector(AbstractConfig config, ChangeFilter filter) {
     for (String key :
         List.of(
@@ -185,7 +202,7 @@ public final class Omissions {
     return Arrays.stream(settings).filter(setting -> !setting.isEmpty()).findFirst().orElse("");
   }
 
-  private static String value(Map<String, String> given, String key) {
+  private static String value(Map<?, ?> given, String key) {
     return Objects.toString(given.get(key), "").strip();
   }
 }

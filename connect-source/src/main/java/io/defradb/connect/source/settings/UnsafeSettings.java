@@ -34,10 +34,15 @@ public final class UnsafeSettings {
   /** Adds an error to each setting that is unsafe when these collections are read. */
   public void report(Config config, List<String> collections) {
     find(collections, (key, clause) -> ConfigErrors.add(config, key, clause));
+    checkFilteredCommits((key, clause) -> ConfigErrors.add(config, key, clause));
   }
 
-  /** Throws ConnectException for the first unsafe setting of a task. */
+  /**
+   * Throws ConnectException for the first unsafe setting of a task. It only warns of a combination
+   * that earlier releases have accepted.
+   */
   public void requireNone() {
+    checkFilteredCommits((key, clause) -> LOG.warn("{} {}", key, clause));
     find(
         settings.collections(),
         (key, clause) -> {
@@ -60,6 +65,16 @@ public final class UnsafeSettings {
             "cannot be given together with output.format=commit: a commit has the blocks of all"
                 + " its fields. Use output.format=envelope or document");
       }
+    }
+  }
+
+  private void checkFilteredCommits(BiConsumer<String, String> errors) {
+    if (settings.format() == OutputFormat.COMMIT && !settings.filter().matching().isEmpty()) {
+      errors.accept(
+          FilterConfigKeys.FILTER,
+          "is unsafe with output.format=commit: a document that begins to match lacks its earlier"
+              + " commits, and one that stops matching gets no delete. Use output.format=envelope or"
+              + " document");
     }
   }
 

@@ -17,14 +17,18 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Requests the lines of a partition's snapshot from the node: erasures, deletes, and then the
- * existing documents. For one thread at a time.
+ * Requests the lines of a partition's snapshot from the node: erasures, documents outside the
+ * connector's view, deletes, and then the existing documents. For one thread at a time.
  */
 public final class SnapshotLines {
   /** The {@code deletedAfter} that selects erasures, but no deletes. */
   public static final long ERASURES_ONLY = Long.MAX_VALUE - 1;
+
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotLines.class);
 
   private final DefraClient client;
   private final MeasuredRows rows;
@@ -34,6 +38,8 @@ public final class SnapshotLines {
 
   /** The collection's ID; empty until it is found, because the collection may be missing. */
   private String collectionId = "";
+
+  private boolean hasWarned;
 
   public SnapshotLines(
       DefraClient client,
@@ -71,7 +77,8 @@ public final class SnapshotLines {
             lastDocId,
             0,
             deletedAfter,
-            settings.start().narrow(settings.filter().matching(), collection));
+            settings.start().narrow(settings.filter().matching(), collection),
+            deletedAfter < ERASURES_ONLY ? settings.filter().matchingOf(collection) : "");
     SnapshotStream<Struct> opened = client.snapshot(query, rows);
     if (!reached.feedId().equals(opened.feedId()) || opened.seq() < reached.lastSeq()) {
       opened.close();
@@ -98,9 +105,22 @@ public final class SnapshotLines {
       return settings.eventFormat().keys().of(line.collection()).isEmpty()
           || settings.hasConflictEvents();
     }
+    if (line.hasLeftFilter() && !settings.eventFormat().keys().of(line.collection()).isEmpty()) {
+      warnOfUnknownKeys();
+      return false;
+    }
     ChangeFilter filter = settings.filter();
     boolean isSkipped = line.op() == Change.Op.DELETE && filter.skippedOps().contains("d");
     return !isSkipped && isWanted.test(line.docId()) && filter.hasDocument(line.docId());
+  }
+
+  private void warnOfUnknownKeys() {
+    if (!hasWarned) {
+      hasWarned = true;
+      LOG.warn(
+          "Documents of {} may have left the filter, or may no longer be read. With message.key.columns their keys are unknown, so their records stay. Send the collection to a new topic",
+          sourcePartition);
+    }
   }
 
   /** Returns the number of bytes of the documents that were read since the last call. */

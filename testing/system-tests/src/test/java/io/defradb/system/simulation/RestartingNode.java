@@ -156,7 +156,7 @@ final class RestartingNode implements AutoCloseable {
             false,
             false,
             List.of(Duration.ofSeconds(1))),
-        new NodeConfig.Acp(false, "none", null),
+        new NodeConfig.Acp(false, "local", null),
         5,
         true,
         null);

@@ -1,24 +1,22 @@
 package io.defradb.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.connect.source.DefraSourceConnector;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Deliveries;
 import io.defradb.engine.DatabaseEngine;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.concurrent.Callable;
+import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.Header;
+import org.apache.kafka.connect.source.SourceConnectorContext;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.junit.jupiter.api.AfterEach;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,14 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes without commits and accidents, after which a copy must still equal its collection. */
 @Tag("slow")
-class SourceCopyTest extends SharedNode {
-  private SourceMember source;
-
-  @AfterEach
-  void stopSource() {
-    source.stop();
-  }
-
+class SourceCopyTest extends SourceOnNode {
   @ParameterizedTest
   @CsvSource({"initial,1", "no_data,0"})
   void givenRemovalsWhileStopped_whenTheOffsetsAreReset_thenTheyReachTheTopic(
@@ -132,12 +123,7 @@ class SourceCopyTest extends SharedNode {
     awaitColumn("n", "2");
     String version = activeVersion();
 
-    call(
-        "PATCH",
-        "/collections",
-        "\"[{'op':'replace','path':'/%s/IsActive','value':false}]\""
-            .formatted(version)
-            .replace("'", "\\\""));
+    deactivate(version);
     assertThat(state().path("removals").asText()).isEmpty();
     assertThat(state().path("hidesDocuments").asBoolean()).isTrue();
     source.kill(); // a new task examines the collection at once
@@ -184,11 +170,7 @@ class SourceCopyTest extends SharedNode {
     publish("n: Int", "", 1, 2);
 
     if (isDrop) {
-      node.sendRequest(
-          client -> {
-            client.removeCollections(List.of(name), true);
-            return true;
-          });
+      drop();
     } else {
       call("POST", "/collections/" + name + "/truncate?force=true", "");
     }
@@ -200,6 +182,141 @@ class SourceCopyTest extends SharedNode {
     create(3);
     awaitColumn("n", "3");
     assertThat(copy().ends()).hasSize(1);
+  }
+
+  private static void deactivate(String version) {
+    call(
+        "PATCH",
+        "/collections",
+        "\"[{'op':'replace','path':'/%s/IsActive','value':false}]\""
+            .formatted(version)
+            .replace("'", "\\\""));
+  }
+
+  private void drop() {
+    node.sendRequest(
+        client -> {
+          client.removeCollections(List.of(name), true);
+          return true;
+        });
+  }
+
+  @Test
+  void givenADeactivation_whenAnotherVersionIsActivated_thenItsValuesAreSent() {
+    addSchema("type $T { n: Int }");
+    String first = activeVersion();
+    addSchema("extend type $T { mail: String }");
+    String second = activeVersion();
+    request("mutation { create_$T(input: {n: 1, mail: \"kept\"}) { n } }");
+    deactivate(second);
+    call("POST", "/schema/default", first);
+    assertThat(state().path("hidesFields").asBoolean()).isTrue();
+    startSource("");
+    awaitColumn("n", "1");
+
+    deactivate(first);
+    call("POST", "/schema/default", second);
+    source.kill();
+
+    awaitColumn("mail", "kept");
+  }
+
+  @Test
+  void givenADeactivation_whenAnotherTypeTakesTheName_thenTheFormerRowsAreRemoved() {
+    publish("n: Int", "", 1);
+    deactivate(activeVersion());
+
+    addSchema("type $T { n: Int other: String }");
+    create(2);
+    source.kill();
+
+    awaitColumn("n", "2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenATruncationAndADrop_thenTheRowsStayOnlyIfTheCollectionEvicted(boolean evicts) {
+    publish("n: Int", "", 1);
+    if (evicts) {
+      call("PUT", "/retention/" + name, "{\"evictAfter\": \"1d\", \"dropUnconfirmed\": true}");
+    }
+    call("POST", "/collections/" + name + "/truncate?force=true", "");
+
+    drop();
+
+    assertThat(state().path("evicts").asBoolean()).isEqualTo(evicts);
+    if (!evicts) {
+      awaitColumn("n");
+    }
+    addSchema("type $T { n: Int }");
+    drop();
+    assertThat(state().path("evicts").asBoolean()).isEqualTo(evicts);
+  }
+
+  @Test
+  void givenADropWhileStopped_whenTheConnectorFindsItsCollections_thenItsTaskReportsTheDrop() {
+    publish("n: Int", "", 1);
+    awaitPublication();
+    drop();
+    String path = "/changes/info?connector=" + name;
+
+    var connector = new DefraSourceConnector();
+    connector.initialize(new IdleContext());
+    connector.start(settings("name=$T;topic.prefix=$T;collection.include.list=$T|Other"));
+    try {
+      assertThat(connector.taskConfigs(1).get(0)).containsEntry("defradb.task.collections", name);
+    } finally {
+      connector.stop();
+    }
+
+    source.kill();
+    awaitColumn("n");
+    source.kill(); // a new task reports at once
+    turnUntil(() -> call("GET", path, "").path("dropped").isEmpty());
+  }
+
+  private static final class IdleContext implements SourceConnectorContext {
+    @Override
+    public OffsetStorageReader offsetStorageReader() {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void requestTaskReconfiguration() {}
+
+    @Override
+    public void raiseError(Exception e) {
+      throw new AssertionError(e);
+    }
+
+    @Override
+    public PluginMetrics pluginMetrics() {
+      return new NoMetrics();
+    }
+  }
+
+  /** The copy is behind the offsets, or has used their numbers again. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenATaskThatStoppedAtAnOlderCopy_whenItsOffsetsAreReset_thenTheFeedGetsANewId(
+      boolean isReused, @TempDir Path folder) throws Exception {
+    publish("n: Int", "", 1);
+    node.copyTo(folder.resolve("copy"));
+    create(2);
+    awaitColumn("n", "1", "2");
+    source.stop();
+    node.copyFrom(folder.resolve("copy"));
+    if (isReused) {
+      create(3);
+    }
+    source.kill();
+    assertThatThrownBy(source::turn).hasMessageContaining("restored from an older backup");
+
+    source.alterOffsets(Map.of());
+
+    turnUntil(() -> !copy().ends().isEmpty());
+    assertThat(copy().ends().get(0)).matches("feed=(\\w+)-1 .* continues=\\1 complete=true");
+    assertThat(copy().column("n")).contains("1").doesNotContain("2");
   }
 
   @Test
@@ -285,84 +402,5 @@ class SourceCopyTest extends SharedNode {
               transaction.catalog().requireByName(name))
           .blockingReason();
     }
-  }
-
-  /** Adds the type with some documents, and waits until a new source has sent them. */
-  private void publish(String fields, String more, int... numbers) {
-    addSchema("type $T { " + fields + " }");
-    Arrays.stream(numbers).forEach(this::create);
-    startSource(more);
-    turnUntil(() -> copy().column("n").size() == numbers.length);
-  }
-
-  private void startSource(String more) {
-    source =
-        new SourceMember(
-            settings(
-                "name=$T;topic.prefix=$T;collection.include.list=$T;poll.interval.ms=5;"
-                    + "defradb.request.timeout.ms=1000;retriable.restart.connector.wait.ms=100"
-                    + (more.isEmpty() ? "" : ";" + more)),
-            new Random(1),
-            0);
-  }
-
-  private void create(int n) {
-    request("mutation { create_$T(input: {n: " + n + "}) { n } }");
-  }
-
-  /** Erases a document, and returns the path of the order. */
-  private String erase(int n) {
-    String docId =
-        request("{ $T(filter: {n: {_eq: " + n + "}}) { _docID } }")
-            .replaceAll(".*(bae-[-\\w]+).*", "$1");
-    String order = "{\"collection\": \"%s\", \"docIDs\": [\"%s\"]}".formatted(name, docId);
-    return "/erasure/orders/" + call("POST", "/erasure/orders", order).path("order").asText();
-  }
-
-  private long erasures() {
-    return source.committed().stream()
-        .filter(record -> record.headers().lastWithName("defradb.erased") != null)
-        .count();
-  }
-
-  private String activeVersion() {
-    return node.sendRequest(client -> client.collection(name)).at("/schema/VersionID").asText();
-  }
-
-  private JsonNode state() {
-    return call("GET", "/changes/info?connector=" + name + "&collections=" + name, "")
-        .path("collections")
-        .path(name);
-  }
-
-  private void awaitPublication() {
-    turnUntil(() -> !state().path("publications").isEmpty());
-  }
-
-  private static JsonNode call(String method, String path, String body) {
-    return node.sendRequest(
-        client ->
-            client.call(
-                method, path, body.isEmpty() ? null : body.getBytes(StandardCharsets.UTF_8)));
-  }
-
-  private TopicCopy copy() {
-    return new TopicCopy(source.committed());
-  }
-
-  private void awaitColumn(String field, String... values) {
-    turnUntil(() -> copy().column(field).equals(List.of(values)));
-  }
-
-  private void turnUntil(Callable<Boolean> isDone) {
-    await()
-        .atMost(Duration.ofSeconds(40))
-        .pollInSameThread()
-        .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              source.turn();
-              return isDone.call();
-            });
   }
 }
