@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus.State;
@@ -161,9 +163,17 @@ class FleetWriteFilterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Pump", "Row"})
-  void givenAFilterThatMatchesNull_whenADocumentHasOnlyItsId_thenItIsAccepted(String type) {
-    awaitAccepted(create(north, type, "{'id':'bare'}"));
+  @ValueSource(strings = {"}", ",'runs':1}"})
+  void givenAFilterThatMatchesNull_whenAKeyIsCreatedOutsideIt_thenItIsNotSent(String end) {
+    DocId own = create(north, "Pump", "{'id':'own','site':'south'" + end);
+    DocId hidden = create(hub, "Pump", "{'id':'hidden','site':'south'" + end);
+    awaitAccepted(create(north, "Pump", "{'id':'bare'}"));
+    var unused = north.replication().sync("Pump", List.of(hidden.text()), Duration.ofSeconds(5));
+    settle();
+
+    assertThat(north.replication().account().entries())
+        .containsExactly(AccountEntry.of(Reason.OUTSIDE_FILTER, "Pump", 1, List.of(own)));
+    assertThat(heads(north, hidden)).isEmpty();
   }
 
   /** An initial value of a counter gives the create a third commit. */

@@ -3,6 +3,7 @@ package io.defradb.replication.gate.scope;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.multiformats.Cid;
@@ -79,8 +80,33 @@ final class PastDocument {
     return transaction
         .log()
         .entry(seq)
-        .filter(entry -> entry.op() != LogEntry.Op.CREATE)
+        .filter(entry -> entry.op() != LogEntry.Op.CREATE && !completesCreation(entry))
         .isPresent();
+  }
+
+  /**
+   * Returns whether an entry brings the values of a new document, whose earlier commits have only
+   * its key and its initial counters. No reader has seen that state, although its unset fields
+   * would match a filter such as {@code site != south}.
+   */
+  private boolean completesCreation(LogEntry entry) {
+    if (entry.height() > 3 || entry.heads().size() != 1) {
+      return false;
+    }
+    LogEntry parent = transaction.commits().entry(entry.heads().get(0)).orElse(null);
+    if (parent == null || parent.txnId() != entry.txnId()) {
+      return false;
+    }
+    if (parent.op() == LogEntry.Op.CREATE) { // a sink needs no declared key
+      return collection.identity().hasKey() || parent.origin() instanceof Origin.Ingest;
+    }
+    return parent.signer() == null
+        && parent.fields().stream().allMatch(this::isCounter)
+        && completesCreation(parent);
+  }
+
+  private boolean isCounter(String name) {
+    return collection.field(name).filter(field -> field.crdt().isCounter()).isPresent();
   }
 
   int countUndone() {
