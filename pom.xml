@@ -30,6 +30,7 @@
     <module>libraries/spring-boot-starter</module>
     <module>tools/distribution</module>
     <module>libraries/connect-settings</module>
+    <module>libraries/connect-consumer</module>
     <module>connect-source</module>
     <module>connect-sink</module>
     <module>connect-iceberg</module>
@@ -246,6 +247,11 @@
       <dependency>
         <groupId>io.defradb</groupId>
         <artifactId>defradb-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>connect-consumer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

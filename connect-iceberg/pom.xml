@@ -19,6 +19,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>connect-consumer</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-api</artifactId>
       <scope>provided</scope>

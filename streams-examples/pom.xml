@@ -33,6 +33,10 @@
       <artifactId>defradb-core</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>connect-consumer</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-streams</artifactId>
     </dependency>

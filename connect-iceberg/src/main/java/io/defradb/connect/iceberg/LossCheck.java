@@ -1,9 +1,10 @@
 package io.defradb.connect.iceberg;
 
+import io.defradb.connect.consumer.Broker;
+import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
 import io.defradb.connect.iceberg.table.Batch;
 import io.defradb.connect.iceberg.table.CurrentStateTable;
-import io.defradb.connect.iceberg.table.TopicEnds;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.defradb.connect.iceberg;
 
+import io.defradb.connect.consumer.Broker;
 import io.defradb.connect.iceberg.metrics.IcebergMetrics;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
 import io.defradb.connect.iceberg.table.CurrentStateTable;

@@ -1,5 +1,7 @@
 package io.defradb.connect.iceberg;
 
+import io.defradb.connect.consumer.Broker;
+import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.iceberg.event.Change;
 import io.defradb.connect.iceberg.event.ChangeEvents;
 import io.defradb.connect.iceberg.event.RejectedRecordException;
@@ -7,7 +9,6 @@ import io.defradb.connect.iceberg.metrics.IcebergMetrics;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
 import io.defradb.connect.iceberg.table.Batch;
 import io.defradb.connect.iceberg.table.CurrentStateTable;
-import io.defradb.connect.iceberg.table.TopicEnds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.defradb.connect.iceberg;
 
-import io.defradb.connect.iceberg.table.TopicEnds;
+import io.defradb.connect.consumer.TopicEnds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.defradb.iceberg;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.connect.iceberg.Broker;
+import io.defradb.connect.consumer.Broker;
+import io.defradb.connect.consumer.SweepRule;
 import io.defradb.connect.iceberg.table.FeedRule;
-import io.defradb.connect.iceberg.table.SweepRule;
 import io.defradb.text.ControlCharacters;
 import java.io.IOException;
 import java.nio.file.Files;

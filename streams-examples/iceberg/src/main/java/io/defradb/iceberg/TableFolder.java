@@ -1,15 +1,15 @@
 package io.defradb.iceberg;
 
+import io.defradb.connect.consumer.SweepRule;
+import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.iceberg.column.Partitioning;
 import io.defradb.connect.iceberg.event.Change;
 import io.defradb.connect.iceberg.table.Batch;
 import io.defradb.connect.iceberg.table.CurrentStateTable;
 import io.defradb.connect.iceberg.table.FeedRule;
 import io.defradb.connect.iceberg.table.KeyCache;
-import io.defradb.connect.iceberg.table.SweepRule;
 import io.defradb.connect.iceberg.table.TableCounters;
 import io.defradb.connect.iceberg.table.TableOptions;
-import io.defradb.connect.iceberg.table.TopicEnds;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.defradb.iceberg;
 
+import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.iceberg.event.Change;
 import io.defradb.connect.iceberg.event.ChangeEvents;
 import io.defradb.connect.iceberg.table.Batch;
-import io.defradb.connect.iceberg.table.TopicEnds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

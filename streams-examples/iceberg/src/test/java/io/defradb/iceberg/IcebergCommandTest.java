@@ -2,8 +2,8 @@ package io.defradb.iceberg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.connect.consumer.SweepRule;
 import io.defradb.connect.iceberg.table.FeedRule;
-import io.defradb.connect.iceberg.table.SweepRule;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,9 +3,9 @@ package io.defradb.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.defradb.connect.iceberg.Broker;
+import io.defradb.connect.consumer.Broker;
+import io.defradb.connect.consumer.SweepRule;
 import io.defradb.connect.iceberg.table.FeedRule;
-import io.defradb.connect.iceberg.table.SweepRule;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

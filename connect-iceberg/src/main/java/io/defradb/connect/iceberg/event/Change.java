@@ -1,5 +1,6 @@
 package io.defradb.connect.iceberg.event;
 
+import io.defradb.connect.consumer.SnapshotCoverage;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,7 @@ package io.defradb.connect.iceberg.event;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.connect.consumer.SnapshotCoverage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -80,7 +81,12 @@ public final class ChangeEvents {
     long millis = Objects.requireNonNullElse(record.timestamp(), 0L);
     String end = header(record, "defradb.snapshot.end");
     if (end != null) {
-      return new Change.SnapshotEnd(partition, offset, docId, SnapshotCoverage.parse(end, millis));
+      try {
+        return new Change.SnapshotEnd(
+            partition, offset, docId, SnapshotCoverage.parse(end, millis));
+      } catch (IllegalArgumentException e) {
+        throw new RejectedRecordException("its header defradb.snapshot.end cannot be read");
+      }
     }
     if (hasHeader(record, "defradb.snapshot.begin")) {
       return null;

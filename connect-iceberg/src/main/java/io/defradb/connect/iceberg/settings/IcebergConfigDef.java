@@ -1,6 +1,6 @@
 package io.defradb.connect.iceberg.settings;
 
-import io.defradb.connect.iceberg.table.SweepRule;
+import io.defradb.connect.consumer.SweepRule;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Type;

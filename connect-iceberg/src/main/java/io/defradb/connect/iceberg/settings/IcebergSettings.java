@@ -1,8 +1,8 @@
 package io.defradb.connect.iceberg.settings;
 
+import io.defradb.connect.consumer.SweepRule;
 import io.defradb.connect.iceberg.column.Partitioning;
 import io.defradb.connect.iceberg.table.FeedRule;
-import io.defradb.connect.iceberg.table.SweepRule;
 import io.defradb.connect.iceberg.table.TableOptions;
 import java.time.Duration;
 import java.util.HashMap;

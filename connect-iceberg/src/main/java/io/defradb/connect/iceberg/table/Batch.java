@@ -1,7 +1,7 @@
 package io.defradb.connect.iceberg.table;
 
+import io.defradb.connect.consumer.SnapshotCoverage;
 import io.defradb.connect.iceberg.event.Change;
-import io.defradb.connect.iceberg.event.SnapshotCoverage;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;

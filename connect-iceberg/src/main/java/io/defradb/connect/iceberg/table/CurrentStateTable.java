@@ -1,5 +1,6 @@
 package io.defradb.connect.iceberg.table;
 
+import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.iceberg.column.Columns;
 import io.defradb.connect.iceberg.column.RowMapping;
 import io.defradb.connect.iceberg.column.StoredEncodings;

@@ -3,7 +3,7 @@ package io.defradb.connect.iceberg.table;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.connect.iceberg.event.SnapshotCoverage;
+import io.defradb.connect.consumer.SnapshotCoverage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,7 +1,8 @@
 package io.defradb.connect.iceberg.table;
 
+import io.defradb.connect.consumer.SnapshotCoverage;
+import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.iceberg.column.Columns;
-import io.defradb.connect.iceberg.event.SnapshotCoverage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -49,7 +50,8 @@ final class Sweep {
             commits.live().name(),
             snapshot.id(),
             reason);
-      } else if (isRead(position, ends.computeIfAbsent(snapshot, any -> topic.ends()), topic)) {
+      } else if (topic.isRead(
+          ends.computeIfAbsent(snapshot, any -> topic.ends()), position::next)) {
         long removed = commits.retry(version -> attempt(version, snapshot));
         counters.sweptRows().addAndGet(removed);
         LOG.info(
@@ -65,11 +67,9 @@ final class Sweep {
   }
 
   private String blockingReason(Position position, SnapshotCoverage snapshot, TopicEnds topic) {
-    if (!snapshot.complete()) {
-      return "the source may have omitted documents, or the collection evicts them";
-    }
-    if (!options.sweeps().blockingReason().isEmpty()) {
-      return options.sweeps().blockingReason();
+    String reason = options.sweeps().blockingReason(snapshot);
+    if (!reason.isEmpty()) {
+      return reason;
     }
     FeedSpan span = position.spans().get(snapshot.feed());
     boolean isSkipped =
@@ -80,15 +80,6 @@ final class Sweep {
                 .anyMatch(first -> first.getValue() > position.next(first.getKey()) + 1)
         ? "the table may lack records of that snapshot"
         : "";
-  }
-
-  private static boolean isRead(Position position, Map<Integer, Long> ends, TopicEnds topic) {
-    return ends.entrySet().stream()
-        .noneMatch(
-            end ->
-                position.next(end.getKey()) < end.getValue()
-                    && topic.mayHaveRecords(
-                        end.getKey(), position.next(end.getKey()), end.getValue()));
   }
 
   private long attempt(TableVersion version, SnapshotCoverage snapshot) throws IOException {
@@ -110,11 +101,7 @@ final class Sweep {
               && snapshot.covers(String.valueOf(row.getField(Columns.DOC_ID)))) {
             covered++;
             String feed = String.valueOf(row.getField(Columns.FEED));
-            positions.set(
-                position,
-                feed.equals(snapshot.feed())
-                    ? (Long) row.getField(Columns.SEQ) < snapshot.seq()
-                    : former.contains(feed));
+            positions.set(position, snapshot.lacks(feed, (Long) row.getField(Columns.SEQ), former));
           }
           position++;
         }
@@ -148,8 +135,7 @@ final class Sweep {
 
   private void requirePermission(
       TableVersion version, SnapshotCoverage snapshot, long count, long covered) {
-    SweepRule rule = options.sweeps();
-    if (count * 100 > covered * rule.percentMax() && !rule.confirmed().contains(snapshot.id())) {
+    if (!options.sweeps().permits(snapshot, count, covered)) {
       throw version.unusable(
           ("has %d of %d rows that a complete snapshot of its node lacks. No row was removed,"
                   + " because the table may be their only copy. To remove them, add %s to"

@@ -1,5 +1,6 @@
 package io.defradb.connect.iceberg.table;
 
+import io.defradb.connect.consumer.SweepRule;
 import io.defradb.connect.iceberg.column.Partitioning;
 import java.util.Map;
 

@@ -1,8 +1,8 @@
 package io.defradb.connect.iceberg.table;
 
+import io.defradb.connect.consumer.SnapshotCoverage;
 import io.defradb.connect.iceberg.column.Columns;
 import io.defradb.connect.iceberg.event.Change;
-import io.defradb.connect.iceberg.event.SnapshotCoverage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,4 +1,4 @@
-package io.defradb.connect.iceberg.event;
+package io.defradb.connect.consumer;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -36,9 +36,9 @@ public record SnapshotCoverage(
   /**
    * Parses the header of a marker.
    *
-   * @throws RejectedRecordException if it lacks a part
+   * @throws IllegalArgumentException if it lacks a part
    */
-  static SnapshotCoverage parse(String header, long millis) {
+  public static SnapshotCoverage parse(String header, long millis) {
     Map<String, String> parts = new HashMap<>();
     for (String part : header.split(" ", -1)) {
       String[] pair = part.split("=", 2);
@@ -57,13 +57,22 @@ public record SnapshotCoverage(
           Objects.equals(parts.get("complete"), "true"),
           millis);
     } catch (IllegalArgumentException e) {
-      throw new RejectedRecordException("its header defradb.snapshot.end cannot be read");
+      throw new IllegalArgumentException("the header of its snapshot marker cannot be read", e);
     }
   }
 
   /** Returns the name by which an operator confirms the sweep. */
   public String id() {
     return feed + ":" + seq;
+  }
+
+  /**
+   * Returns whether the snapshot lacks a row of its shard, once the writer has all its records.
+   *
+   * @param formerFeeds the feeds in {@link #continues} whose rows the writer may remove
+   */
+  public boolean lacks(String rowFeed, long rowSeq, Set<String> formerFeeds) {
+    return rowFeed.equals(feed) ? rowSeq < seq : formerFeeds.contains(rowFeed);
   }
 
   /** Returns whether a document belongs to the snapshot's shard. */

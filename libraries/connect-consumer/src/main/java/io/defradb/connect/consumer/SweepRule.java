@@ -1,4 +1,4 @@
-package io.defradb.connect.iceberg.table;
+package io.defradb.connect.consumer;
 
 import java.util.Set;
 
@@ -15,5 +15,17 @@ public record SweepRule(int percentMax, Set<String> confirmed, String blockingRe
   public SweepRule {
     confirmed = Set.copyOf(confirmed);
     blockingReason = percentMax <= 0 ? "max-sweep-percent is 0" : blockingReason;
+  }
+
+  /** Returns why a snapshot must remove no rows; empty if it may. */
+  public String blockingReason(SnapshotCoverage snapshot) {
+    return snapshot.complete()
+        ? blockingReason
+        : "the source may have omitted documents, or the collection evicts them";
+  }
+
+  /** Returns whether a snapshot may remove {@code missing} of the rows that it covers. */
+  public boolean permits(SnapshotCoverage snapshot, long missing, long covered) {
+    return missing * 100 <= covered * percentMax || confirmed.contains(snapshot.id());
   }
 }

@@ -1,6 +1,5 @@
-package io.defradb.connect.iceberg;
+package io.defradb.connect.consumer;
 
-import io.defradb.connect.iceberg.table.TopicEnds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -47,18 +46,18 @@ public final class Broker implements AutoCloseable {
     this.settings = settings;
   }
 
-  boolean hasAddress() {
+  public boolean hasAddress() {
     return settings.containsKey(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
   }
 
-  String topicId(String topic) {
+  public String topicId(String topic) {
     String id = describe(topic).topicId().toString();
     backoff = BACKOFF_MIN;
     return id;
   }
 
   /** Returns the milliseconds for which a topic keeps tombstones; empty if it is not compacted. */
-  OptionalLong tombstoneMillis(String topic) {
+  public OptionalLong tombstoneMillis(String topic) {
     var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
     Config config = get(admin().describeConfigs(List.of(resource)).all()).get(resource);
     return config != null
@@ -72,12 +71,12 @@ public final class Broker implements AutoCloseable {
   }
 
   /** Returns whether requests that can wait should wait, because a request has failed recently. */
-  boolean isFailing() {
+  public boolean isFailing() {
     return failingUntilNanos - System.nanoTime() > 0;
   }
 
   /** Begins or doubles the time in which {@link #isFailing} holds. */
-  void noteFailure() {
+  public void noteFailure() {
     backoff = backoff.compareTo(BACKOFF_MAX) < 0 ? backoff.multipliedBy(2) : backoff;
     failingUntilNanos = System.nanoTime() + backoff.toNanos();
   }
