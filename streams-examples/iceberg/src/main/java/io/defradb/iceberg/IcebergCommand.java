@@ -40,10 +40,15 @@ public final class IcebergCommand {
         new CommandLine(new IcebergCommand())
             .setExecutionExceptionHandler(
                 (failure, line, result) -> {
-                  line.getErr().println("Error: " + failure.getMessage());
+                  line.getErr().println("Error: " + withFlags(failure));
                   return 1;
                 });
     System.exit(command.execute(arguments));
+  }
+
+  /** Returns the message of a failure, with flags in place of the connector's settings. */
+  static String withFlags(Exception failure) {
+    return String.valueOf(failure.getMessage()).replace("iceberg.tables.", "--");
   }
 
   /** The options that select the table. */
@@ -130,6 +135,11 @@ public final class IcebergCommand {
         description = "Snapshots that may remove any share, like iceberg.tables.confirmed-sweeps.")
     Set<String> confirmedSweeps = new HashSet<>();
 
+    @Option(
+        names = "--accept-loss",
+        description = "Continue past records that the topic has lost, or that the table rejects.")
+    boolean acceptsLoss;
+
     @Override
     public Integer call() throws IOException {
       var isWanted = new AtomicBoolean(true);
@@ -146,9 +156,13 @@ public final class IcebergCommand {
                       catalog,
                       topic,
                       new FeedRule(keepsFormerFeeds, replacingFeeds),
-                      new SweepRule(sweepPercentMax, confirmedSweeps, "")),
+                      new SweepRule(
+                          sweepPercentMax,
+                          confirmedSweeps,
+                          acceptsLoss ? "--accept-loss is set" : "")),
                   documents,
-                  Duration.ofSeconds(seconds))) {
+                  Duration.ofSeconds(seconds),
+                  acceptsLoss)) {
         if (isOnce) {
           writer.runOnce();
         } else {

@@ -1,5 +1,6 @@
 package io.defradb.iceberg;
 
+import io.defradb.connect.consumer.LossWatch;
 import io.defradb.connect.consumer.SweepRule;
 import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.iceberg.column.Partitioning;
@@ -17,6 +18,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.hadoop.HadoopCatalog;
+import org.jspecify.annotations.Nullable;
 
 /** A table in a Hadoop catalog, whose commits are atomic only while its folder is locked. */
 final class TableFolder {
@@ -42,8 +44,16 @@ final class TableFolder {
     lockFile = Path.of(location.toUri().getPath(), "_lock");
   }
 
-  Map<Integer, Long> offsets() {
-    return table.progress().offsets();
+  LossWatch.Progress progress() {
+    CurrentStateTable.Progress stored = table.progress();
+    return new LossWatch.Progress(stored.topicId(), stored.offsets(), stored.readMillis());
+  }
+
+  /** Keeps the rows, and forgets the offsets, because the topic was created again. */
+  void restartTopic(@Nullable String formerId, @Nullable String id) throws IOException {
+    try (FileChannel unused = lock()) {
+      table.restartTopic(formerId, id);
+    }
   }
 
   /** Adds the columns that a change needs, and throws if the table cannot store it. */
@@ -56,8 +66,11 @@ final class TableFolder {
     table.check(change);
   }
 
-  /** Commits a batch unless it is empty, and does all maintenance and sweeps that are due. */
-  void commit(Batch batch, TopicEnds ends) throws IOException {
+  /**
+   * Commits a batch unless it is empty, and does all maintenance and sweeps that are due. Returns
+   * whether a sweep waits for further records.
+   */
+  boolean commit(Batch batch, TopicEnds ends) throws IOException {
     try (FileChannel unused = lock()) {
       if (!batch.isEmpty()) {
         table.write(batch, () -> true);
@@ -66,7 +79,7 @@ final class TableFolder {
       while (isDue) {
         isDue = table.maintain();
       }
-      table.sweep(ends);
+      return table.sweep(ends);
     }
   }
 

@@ -1,20 +1,24 @@
 package io.defradb.iceberg;
 
-import io.defradb.connect.consumer.TopicEnds;
+import io.defradb.connect.consumer.LossWatch;
+import io.defradb.connect.consumer.TopicLog;
 import io.defradb.connect.iceberg.event.Change;
 import io.defradb.connect.iceberg.event.ChangeEvents;
 import io.defradb.connect.iceberg.table.Batch;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.connect.data.SchemaAndValue;
@@ -34,7 +38,9 @@ final class TableWriter implements AutoCloseable {
 
   private final TableFolder table;
   private final String topic;
-  private final TopicEnds topicEnds;
+  private final TopicLog log;
+  private final LossWatch losses;
+  private final boolean acceptsLoss;
   private final int documentsMax;
   private final Duration wait;
   private final Consumer<byte[], byte[]> consumer;
@@ -46,17 +52,21 @@ final class TableWriter implements AutoCloseable {
    *
    * @param documentsMax number of changed documents after which a snapshot is created
    * @param wait time after which one is created in any case
+   * @param acceptsLoss whether the writer continues past records that are lost or rejected
    */
   TableWriter(
       Consumer<byte[], byte[]> consumer,
       String topic,
-      TopicEnds topicEnds,
+      TopicLog log,
       TableFolder table,
       int documentsMax,
-      Duration wait) {
+      Duration wait,
+      boolean acceptsLoss) {
     this.consumer = consumer;
     this.topic = topic;
-    this.topicEnds = topicEnds;
+    this.log = log;
+    this.losses = new LossWatch(topic, log, acceptsLoss, InstantSource.system());
+    this.acceptsLoss = acceptsLoss;
     this.table = table;
     this.documentsMax = documentsMax;
     this.wait = wait;
@@ -90,80 +100,134 @@ final class TableWriter implements AutoCloseable {
         () ->
             ends.entrySet().stream()
                 .anyMatch(end -> consumer.position(end.getKey()) < end.getValue());
+    boolean isSweepWaiting;
     do {
-      writeBatch(isBehind);
+      isSweepWaiting = writeBatch(isBehind);
     } while (isBehind.getAsBoolean());
+    if (isSweepWaiting) {
+      LOG.warn(
+          "The rows that a snapshot lacks stay until the next run, because {} has grown", topic);
+    }
   }
 
-  private void writeBatch(BooleanSupplier isWanted) throws IOException {
-    long end = System.nanoTime() + wait.toNanos();
+  /** Reads and commits one batch, and returns whether a sweep waits for further records. */
+  private boolean writeBatch(BooleanSupplier isWanted) throws IOException {
     assignNewPartitions();
-    while (isWanted.getAsBoolean() && System.nanoTime() < end && batch.size() < documentsMax) {
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-        add(record);
+    try {
+      read(isWanted);
+    } catch (TableException | IllegalStateException e) {
+      commit(); // The table gets the changes before the failure.
+      throw e;
+    }
+    return commit();
+  }
+
+  private void read(BooleanSupplier isWanted) throws IOException {
+    long end = System.nanoTime() + wait.toNanos();
+    try {
+      while (isWanted.getAsBoolean() && System.nanoTime() < end && batch.size() < documentsMax) {
+        losses.checkIfDue();
+        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+          add(record);
+        }
       }
+    } catch (OffsetOutOfRangeException e) {
+      throw LossWatch.outOfRange(e.offsetOutOfRangePartitions());
     }
     // Without the offsets of markers, the position would lie before the beginning of a topic whose
     // records have all expired.
-    consumer
-        .assignment()
-        .forEach(partition -> batch.advance(partition.partition(), consumer.position(partition)));
-    int documents = batch.size();
-    table.commit(batch, topicEnds);
-    if (documents > 0) {
-      LOG.info("{}: {} documents, up to {}", topic, documents, batch.starts());
+    for (TopicPartition partition : consumer.assignment()) {
+      long position = consumer.position(partition);
+      losses.advance(partition.partition(), position);
+      batch.advance(partition.partition(), position);
     }
   }
 
+  private boolean commit() throws IOException {
+    Map<Integer, Long> readMillis = losses.progress().readMillis();
+    if (!readMillis.equals(batch.readMillis())) {
+      readMillis.forEach(batch::markRead);
+      batch.force();
+    }
+    int documents = batch.size();
+    boolean isSweepWaiting = table.commit(batch, log);
+    if (documents > 0) {
+      LOG.info("{}: {} documents, up to {}", topic, documents, batch.starts());
+    }
+    return isSweepWaiting;
+  }
+
   private void add(ConsumerRecord<byte[], byte[]> record) throws IOException {
+    boolean mayLackRecords = losses.read(record.partition(), record.offset(), record.timestamp());
+    Change change = null;
     try {
-      SchemaAndValue value = converter.toConnectData(topic, record.value());
-      var converted =
-          new SinkRecord(
-              topic,
-              record.partition(),
-              null,
-              record.key(),
-              value.schema(),
-              value.value(),
-              record.offset(),
-              record.timestamp() < 0 ? null : record.timestamp(),
-              record.timestampType());
-      record
-          .headers()
-          .forEach(header -> converted.headers().addBytes(header.key(), header.value()));
-      Change change = ChangeEvents.parse(converted);
+      change = ChangeEvents.parse(converted(record));
       if (change != null) {
         table.prepareFor(change);
         batch.add(change);
       }
     } catch (DataException e) {
-      throw new TableException(
-          String.format(
-              "%s-%d at offset %d is rejected: %s",
-              topic, record.partition(), record.offset(), e.getMessage()),
-          e);
+      String problem =
+          "%s-%d at offset %d is rejected: %s"
+              .formatted(topic, record.partition(), record.offset(), e.getMessage());
+      if (!acceptsLoss) {
+        throw new TableException(problem + ". " + LossWatch.REMEDY, e);
+      }
+      LOG.warn(problem);
+      mayLackRecords = true;
     }
+    if (change != null && mayLackRecords) {
+      batch.noteSkipped(change);
+    }
+    batch.advance(record.partition(), record.offset() + 1);
   }
 
-  private void assignNewPartitions() {
+  private SinkRecord converted(ConsumerRecord<byte[], byte[]> record) {
+    SchemaAndValue value = converter.toConnectData(topic, record.value());
+    var converted =
+        new SinkRecord(
+            topic,
+            record.partition(),
+            null,
+            record.key(),
+            value.schema(),
+            value.value(),
+            record.offset(),
+            record.timestamp() < 0 ? null : record.timestamp(),
+            record.timestampType());
+    record.headers().forEach(header -> converted.headers().addBytes(header.key(), header.value()));
+    return converted;
+  }
+
+  private void assignNewPartitions() throws IOException {
     List<TopicPartition> partitions = partitions();
     List<TopicPartition> added = new ArrayList<>(partitions);
     added.removeAll(consumer.assignment());
     if (added.isEmpty()) {
       return;
     }
-    Map<Integer, Long> stored = table.offsets();
-    consumer.assign(partitions);
-    for (TopicPartition partition : added) {
-      Long next = stored.get(partition.partition());
-      batch.open(partition.partition(), next == null ? 0 : next);
-      if (next == null) {
-        consumer.seekToBeginning(List.of(partition));
-      } else {
-        consumer.seek(partition, next);
-      }
+    if (consumer.assignment().isEmpty()) {
+      resume();
     }
+    Map<Integer, Long> stored = table.progress().offsets();
+    Map<Integer, Long> starts = losses.open(added.stream().map(TopicPartition::partition).toList());
+    consumer.assign(partitions);
+    starts.forEach(
+        (partition, start) -> {
+          batch.open(partition, stored.getOrDefault(partition, 0L));
+          batch.advance(partition, start);
+          consumer.seek(new TopicPartition(topic, partition), start);
+        });
+  }
+
+  private void resume() throws IOException {
+    LossWatch.Progress stored = table.progress();
+    boolean isSameTopic = losses.resume(stored);
+    String id = Objects.requireNonNull(losses.progress().topicId());
+    if (!isSameTopic) {
+      table.restartTopic(stored.topicId(), id);
+    }
+    batch.identify(id);
   }
 
   private List<TopicPartition> partitions() {

@@ -2,9 +2,10 @@ package io.defradb.iceberg;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchException;
 
-import io.defradb.connect.consumer.Broker;
 import io.defradb.connect.consumer.SweepRule;
+import io.defradb.connect.consumer.testing.TestLog;
 import io.defradb.connect.iceberg.table.FeedRule;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -45,10 +47,11 @@ class TableWriterTest {
        "payload":{"op":"c","ts_ms":1,"after":{"name":"Ann","photo":"AQI="},"source":{"docID":"a","feedId":"f","seq":1}}}\
       """;
 
-  private final MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("none");
+  private final TestLog log = new TestLog();
   @TempDir Path warehouse;
   private HadoopCatalog catalog;
   private TableFolder table;
+  private MockConsumer<byte[], byte[]> consumer;
   private TableWriter writer;
 
   @BeforeEach
@@ -56,12 +59,14 @@ class TableWriterTest {
     catalog = new HadoopCatalog(DurableFileSystem.configuration(), warehouse.toUri().toString());
     table =
         new TableFolder(
-            catalog, NAME, TOPIC, new FeedRule(false, Set.of()), new SweepRule(0, Set.of(), ""));
+            catalog, NAME, TOPIC, new FeedRule(false, Set.of()), new SweepRule(50, Set.of(), ""));
+    start(false);
+  }
+
+  private void start(boolean acceptsLoss) {
+    consumer = new MockConsumer<>("none");
     consumer.updatePartitions(TOPIC, List.of(new PartitionInfo(TOPIC, 0, null, null, null)));
-    consumer.updateBeginningOffsets(Map.of(PARTITION, 0L));
-    writer =
-        new TableWriter(
-            consumer, TOPIC, new Broker(Map.of()).endsOf(TOPIC), table, 1_000, Duration.ofHours(1));
+    writer = new TableWriter(consumer, TOPIC, log, table, 1_000, Duration.ofHours(1), acceptsLoss);
   }
 
   @AfterEach
@@ -75,7 +80,7 @@ class TableWriterTest {
   void givenAMarkerAfterTheLastRecord_whenWritten_thenThePositionIsBehindIt() throws Exception {
     write(() -> send(0, CREATED), () -> consumer.seek(PARTITION, 2));
 
-    assertThat(table.offsets()).containsEntry(0, 2L);
+    assertThat(table.progress().offsets()).containsEntry(0, 2L);
   }
 
   @Test
@@ -86,7 +91,7 @@ class TableWriterTest {
     consumer.updateBeginningOffsets(Map.of(PARTITION, 2L));
     write(() -> send(2, CREATED));
 
-    assertThat(table.offsets()).containsEntry(0, 3L);
+    assertThat(table.progress().offsets()).containsEntry(0, 3L);
   }
 
   @Test
@@ -119,6 +124,69 @@ class TableWriterTest {
         .hasMessageContainingAll("defradb.User-0 at offset 14", "schemas.enable");
   }
 
+  @Test
+  void givenARejectedRecord_whenLossIsAccepted_thenTheTableHasTheOtherRecords() throws Exception {
+    assertThatThrownBy(() -> write(() -> send(0, CREATED), () -> send(1, "{}")))
+        .hasMessageContaining("--accept-loss");
+    assertThat(table.progress().offsets()).containsEntry(0, 1L);
+
+    start(true);
+    write(() -> send(1, "{}"), () -> send(2, created("b")));
+    assertThat(docIds()).containsExactly("a", "b");
+  }
+
+  @Test
+  void givenALongerTopicThatWasCreatedAgain_whenLossIsAccepted_thenAllOfItIsRead()
+      throws Exception {
+    write(() -> send(0, CREATED));
+    log.id = "second";
+    log.ends.put(0, 2L);
+
+    start(false);
+    assertThatThrownBy(this::write).hasMessageContainingAll("created again", "--accept-loss");
+    start(true);
+    write(() -> send(0, created("b")), () -> send(1, created("c")));
+    start(false);
+    write();
+    assertThat(docIds()).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void givenAnOutageLongerThanTombstonesLast_whenRecordsAreMissing_thenTheWriterStops()
+      throws Exception {
+    write(() -> send(0, CREATED));
+    log.tombstoneMillis = OptionalLong.of(0);
+
+    start(false);
+    assertThatThrownBy(() -> write(() -> send(3, created("b"))))
+        .hasMessageContaining("expired unread");
+    assertThat(table.progress().offsets()).containsEntry(0, 1L);
+  }
+
+  @Test
+  void givenASnapshotThatLacksMostRows_whenItEnds_thenTheMessageNamesTheFlag() {
+    var end =
+        new ConsumerRecord<byte[], byte[]>(
+            TOPIC, 0, 1, "{\"docID\":\"marker\"}".getBytes(StandardCharsets.UTF_8), null);
+    String coverage = "feed=f seq=9 shard=0/1 continues= complete=true";
+    end.headers().add("defradb.snapshot.end", coverage.getBytes(StandardCharsets.UTF_8));
+
+    Exception failure =
+        catchException(() -> write(() -> send(0, CREATED), () -> consumer.addRecord(end)));
+
+    assertThat(IcebergCommand.withFlags(failure)).contains("add f:9 to --confirmed-sweeps");
+  }
+
+  private static String created(String docId) {
+    return CREATED.replace("\"docID\":\"a\"", "\"docID\":\"" + docId + "\"");
+  }
+
+  private List<String> docIds() throws IOException {
+    return TableDocuments.of(catalog.loadTable(NAME)).stream()
+        .map(document -> document.path("_docID").asText())
+        .toList();
+  }
+
   /** Runs the writer for as many polls as there are steps, each of which precedes one. */
   private void write(Runnable... steps) throws IOException {
     var isDone = new AtomicBoolean();
@@ -128,6 +196,7 @@ class TableWriterTest {
   }
 
   private void send(long offset, @Nullable String event) {
+    log.ends.merge(0, offset + 1, Math::max);
     byte[] value = event == null ? null : event.getBytes(StandardCharsets.UTF_8);
     consumer.addRecord(new ConsumerRecord<>(TOPIC, 0, offset, new byte[0], value));
   }

@@ -1,5 +1,6 @@
 package io.defradb.connect.iceberg.column;
 
+import io.defradb.connect.consumer.FieldEncodings;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.iceberg.types.Type;
@@ -16,13 +17,6 @@ import org.jspecify.annotations.Nullable;
  * @param name is stored in the table, so existing names must not change
  */
 record Encoding(String name) {
-  /**
-   * The parameter of a document's schema in which the source lists the strings that differ from the
-   * node's, such as {@code photo=base64,mail=asterisks:8}. Released sources do not set it.
-   */
-  private static final String PARAMETER = "defradb.encodings";
-
-  private static final String PLAIN = "plain";
   private static final String STRING_PREFIX = "string:";
 
   /** The type of the column says everything about its values. */
@@ -48,7 +42,9 @@ record Encoding(String name) {
       if (declared == null) {
         return isText ? ANY_STRING : VALUE;
       }
-      return isText || !declared.equals(PLAIN) ? new Encoding(STRING_PREFIX + declared) : VALUE;
+      return isText || !declared.equals(FieldEncodings.PLAIN)
+          ? new Encoding(STRING_PREFIX + declared)
+          : VALUE;
     }
     if (Timestamp.LOGICAL_NAME.equals(field.name())) { // The source has cut off further digits.
       return new Encoding("milliseconds");
@@ -79,17 +75,8 @@ record Encoding(String name) {
   }
 
   private static @Nullable String declared(Schema document, String field) {
-    String listed =
-        Objects.requireNonNullElse(document.parameters(), Map.<String, String>of()).get(PARAMETER);
-    if (listed == null) {
-      return null;
-    }
-    for (String entry : listed.split(",", -1)) {
-      if (entry.startsWith(field + "=")) {
-        return entry.substring(field.length() + 1);
-      }
-    }
-    return PLAIN;
+    Map<String, String> parameters = Objects.requireNonNullElse(document.parameters(), Map.of());
+    return FieldEncodings.declared(parameters.get(FieldEncodings.PARAMETER), field);
   }
 
   /** Returns whether values in both encodings may share a column. */

@@ -94,7 +94,7 @@ final class Upsert {
           writes.add(write);
         } else if (change instanceof Change.SnapshotEnd end) {
           SnapshotCoverage next = end.coverage();
-          sweeps.removeIf(it -> it.shard() == next.shard() && it.feed().equals(next.feed()));
+          sweeps.removeIf(next::supersedes);
           sweeps.add(next);
         } else {
           erasing.add(change.docId());

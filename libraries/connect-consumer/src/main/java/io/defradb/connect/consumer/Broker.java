@@ -26,8 +26,9 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the broker for what Kafka Connect does not tell a task. It connects at the first request,
- * and throws {@link KafkaException} if a request fails. For one thread.
+ * Asks the broker for what a consumer or a task of Kafka Connect is not told. It connects at the
+ * first request, and throws {@link KafkaException} if a request fails. Requests are thread-safe,
+ * but the backoff is for one thread.
  */
 public final class Broker implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -81,8 +82,31 @@ public final class Broker implements AutoCloseable {
     failingUntilNanos = System.nanoTime() + backoff.toNanos();
   }
 
-  public TopicEnds endsOf(String topic) {
-    return new TopicEnds() {
+  /** Returns the offsets that a consumer group has committed for the partitions of a topic. */
+  public Map<Integer, Long> committed(String group, String topic) {
+    Map<Integer, Long> offsets = new HashMap<>();
+    get(admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+        .forEach(
+            (partition, found) -> {
+              if (found != null && partition.topic().equals(topic)) {
+                offsets.put(partition.partition(), found.offset());
+              }
+            });
+    return offsets;
+  }
+
+  public TopicLog endsOf(String topic) {
+    return new TopicLog() {
+      @Override
+      public String id() {
+        return describe(topic).topicId().toString();
+      }
+
+      @Override
+      public OptionalLong tombstoneMillis() {
+        return Broker.this.tombstoneMillis(topic);
+      }
+
       @Override
       public Map<Integer, Long> ends() {
         return offsets(topic, OffsetSpec.latest());
@@ -112,7 +136,7 @@ public final class Broker implements AutoCloseable {
   }
 
   /** Reads until the first record. An open transaction blocks the read, and counts as a record. */
-  private boolean read(TopicPartition partition, long from, long to) {
+  private synchronized boolean read(TopicPartition partition, long from, long to) {
     KafkaConsumer<byte[], byte[]> reader = consumer();
     reader.assign(List.of(partition));
     reader.seek(partition, from);
@@ -137,14 +161,14 @@ public final class Broker implements AutoCloseable {
     return get(admin().describeTopics(List.of(topic)).allTopicNames()).values().iterator().next();
   }
 
-  private Admin admin() {
+  private synchronized Admin admin() {
     if (admin == null) {
       admin = Admin.create(settings);
     }
     return admin;
   }
 
-  private KafkaConsumer<byte[], byte[]> consumer() {
+  private synchronized KafkaConsumer<byte[], byte[]> consumer() {
     if (consumer == null) {
       Map<String, Object> own = new HashMap<>(settings);
       own.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
@@ -171,7 +195,7 @@ public final class Broker implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     if (admin != null) {
       admin.close(Duration.ZERO);
     }

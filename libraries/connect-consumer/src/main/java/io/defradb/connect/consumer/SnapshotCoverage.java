@@ -75,6 +75,11 @@ public record SnapshotCoverage(
     return rowFeed.equals(feed) ? rowSeq < seq : formerFeeds.contains(rowFeed);
   }
 
+  /** Returns whether the sweep of this snapshot makes that of an earlier one unnecessary. */
+  public boolean supersedes(SnapshotCoverage earlier) {
+    return shard == earlier.shard && feed.equals(earlier.feed);
+  }
+
   /** Returns whether a document belongs to the snapshot's shard. */
   public boolean covers(String docId) {
     var crc = new CRC32();

@@ -24,6 +24,15 @@ public record SweepRule(int percentMax, Set<String> confirmed, String blockingRe
         : "the source may have omitted documents, or the collection evicts them";
   }
 
+  /** Returns the message with which an example stops if a sweep is not permitted. */
+  public static String question(
+      String rows, SnapshotCoverage snapshot, long missing, long covered) {
+    return ("A complete snapshot lacks %d of %d rows of %s. They were not removed, because they may"
+            + " be the only copy. To remove them, add --confirmed-sweeps %s. To keep them, add"
+            + " --max-sweep-percent 0")
+        .formatted(missing, covered, rows, snapshot.id());
+  }
+
   /** Returns whether a snapshot may remove {@code missing} of the rows that it covers. */
   public boolean permits(SnapshotCoverage snapshot, long missing, long covered) {
     return missing * 100 <= covered * percentMax || confirmed.contains(snapshot.id());

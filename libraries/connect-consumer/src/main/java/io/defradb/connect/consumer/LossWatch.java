@@ -1,0 +1,262 @@
+package io.defradb.connect.consumer;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether a topic has lost records that an example has not read: by retention, by the
+ * expiry of tombstones, or because it was created again. Its methods then throw an {@link
+ * IllegalStateException} that names the remedy. They wait for the broker. For one thread.
+ */
+public final class LossWatch {
+  /** The way past records that are lost or cannot be read. */
+  public static final String REMEDY =
+      "To continue without these records, run with --accept-loss until the program has caught up."
+          + " Then restart it without that flag, and delete the source's offsets, so that a new"
+          + " snapshot brings the missing changes, deletes and erasures";
+
+  private static final Logger LOG = LoggerFactory.getLogger(LossWatch.class);
+  private static final Duration INTERVAL = Duration.ofMinutes(1);
+  private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+  private static final int ATTEMPTS = 6;
+
+  private final String topic;
+  private final TopicLog log;
+  private final boolean acceptsLoss;
+  private final InstantSource clock;
+  private final Map<Integer, Long> offsets = new HashMap<>();
+  private final Map<Integer, Long> readMillis = new HashMap<>();
+
+  /** The first skipped offset of each partition about which the broker was not asked yet. */
+  private final Map<Integer, Long> gaps = new HashMap<>();
+
+  /** The partitions whose next record follows records that were deleted. */
+  private final Set<Integer> trimmed = new HashSet<>();
+
+  private String topicId = "";
+
+  /** Whether the stored progress covers the whole topic, so that other partitions are new. */
+  private boolean isKnown;
+
+  private boolean mayReadSettings = true;
+  private long tombstoneMillis = Long.MAX_VALUE;
+  private long dueMillis;
+  private long gapsDueMillis;
+
+  /**
+   * Says how far a writer has read a topic. The writer stores it together with its rows.
+   *
+   * @param topicId the broker's ID of the topic, null = not known
+   * @param offsets the next offset of each partition
+   * @param readMillis for each partition, a time before which no unread tombstone was written
+   */
+  public record Progress(
+      @Nullable String topicId, Map<Integer, Long> offsets, Map<Integer, Long> readMillis) {}
+
+  /** Creates a watch, which only warns of lost records if it {@code acceptsLoss}. */
+  public LossWatch(String topic, TopicLog log, boolean acceptsLoss, InstantSource clock) {
+    this.topic = topic;
+    this.log = log;
+    this.acceptsLoss = acceptsLoss;
+    this.clock = clock;
+  }
+
+  /** Continues after a start. Returns false if the stored offsets belong to an earlier topic. */
+  public boolean resume(Progress stored) {
+    topicId = ask(log::id);
+    tombstoneMillis = ask(this::queryTombstoneMillis);
+    Map<Integer, Long> ends = ask(log::ends);
+    if ((stored.topicId() != null && !stored.topicId().equals(topicId))
+        || stored.offsets().entrySet().stream()
+            .anyMatch(next -> next.getValue() > ends.getOrDefault(next.getKey(), 0L))) {
+      report(createdAgain());
+      trimmed.addAll(ends.keySet());
+      return false;
+    }
+    isKnown = stored.topicId() != null;
+    offsets.putAll(stored.offsets());
+    readMillis.putAll(stored.readMillis());
+    return true;
+  }
+
+  /** Begins partitions, and returns the offset at which to read each of them. */
+  public Map<Integer, Long> open(Collection<Integer> partitions) {
+    Map<Integer, Long> beginnings = ask(log::beginnings);
+    Map<Integer, Long> starts = new HashMap<>();
+    for (int partition : partitions) {
+      long beginning = beginnings.getOrDefault(partition, 0L);
+      if (isKnown || offsets.containsKey(partition)) {
+        checkBeginning(partition, next(partition), beginning);
+      } else if (beginning > 0) {
+        LOG.warn(
+            "{}-{} has deleted its records before offset {}, so the result lacks their documents"
+                + " until the source sends a new snapshot",
+            topic,
+            partition,
+            beginning);
+        trimmed.add(partition);
+      }
+      starts.put(partition, offsets.merge(partition, beginning, Math::max));
+      readMillis.putIfAbsent(partition, clock.millis());
+    }
+    return starts;
+  }
+
+  /**
+   * Checks the next record of an open partition, and returns whether it follows lost records.
+   *
+   * @param millis the timestamp of the record
+   */
+  public boolean read(int partition, long offset, long millis) {
+    advance(partition, offset);
+    offsets.merge(partition, offset + 1, Math::max);
+    readMillis.merge(partition, Math.min(millis, clock.millis()), Math::max);
+    return trimmed.remove(partition);
+  }
+
+  /** Notes that the consumer has got no further record of a partition before {@code offset}. */
+  public void advance(int partition, long offset) {
+    long next = next(partition);
+    if (offset <= next) {
+      return;
+    }
+    long now = clock.millis();
+    long read = readMillis.getOrDefault(partition, now);
+    // A single offset may be the marker of a transaction. A delete and its tombstone have two.
+    if (offset > next + 1 && now - read > tombstoneMillis) {
+      report(
+          ("%s-%d was read as of %s, and compaction has removed later records. The topic keeps"
+                  + " tombstones for %d ms (delete.retention.ms), so deletes and erasures may have"
+                  + " expired unread")
+              .formatted(topic, partition, Instant.ofEpochMilli(read), tombstoneMillis));
+      readMillis.put(partition, now);
+    }
+    gaps.putIfAbsent(partition, next);
+    offsets.put(partition, offset);
+  }
+
+  /** Asks the broker for accidents that no record shows, if that is due. Call it often. */
+  public void checkIfDue() {
+    long now = clock.millis();
+    boolean isDue = now >= dueMillis;
+    if (!isDue && (gaps.isEmpty() || now < gapsDueMillis)) {
+      return;
+    }
+    try {
+      if (!log.id().equals(topicId)) {
+        throw new IllegalStateException(createdAgain() + ". " + REMEDY);
+      }
+      Map<Integer, Long> beginnings = log.beginnings();
+      for (int partition : List.copyOf(offsets.keySet())) {
+        long beginning = beginnings.getOrDefault(partition, 0L);
+        checkBeginning(partition, gaps.getOrDefault(partition, next(partition)), beginning);
+        offsets.merge(partition, beginning, Math::max);
+      }
+      gapsDueMillis = now + INTERVAL_MIN.toMillis();
+      if (isDue) {
+        tombstoneMillis = queryTombstoneMillis();
+        noteIdlePartitions(now);
+        dueMillis =
+            Math.max(gapsDueMillis, now + Math.min(INTERVAL.toMillis(), tombstoneMillis / 4));
+      }
+      gaps.clear();
+    } catch (KafkaException e) {
+      LOG.warn(
+          "Asking the broker about the topic {} failed and is retried: {}", topic, e.toString());
+      dueMillis = now + INTERVAL.toMillis();
+      gapsDueMillis = dueMillis;
+    }
+  }
+
+  public Progress progress() {
+    return new Progress(topicId, Map.copyOf(offsets), Map.copyOf(readMillis));
+  }
+
+  /** Returns the offset at which a partition continues. */
+  public long next(int partition) {
+    return offsets.getOrDefault(partition, 0L);
+  }
+
+  /** Returns the failure for a consumer whose offsets the broker has rejected. */
+  public static IllegalStateException outOfRange(Map<?, Long> offsets) {
+    return new IllegalStateException(
+        ("The broker no longer has the offsets %s: retention has deleted records, or the topic was"
+                + " truncated or created again. %s")
+            .formatted(offsets, REMEDY));
+  }
+
+  /** Marks the partitions that were read to their ends, so that a later gap raises no alarm. */
+  private void noteIdlePartitions(long now) {
+    Map<Integer, Long> ends = log.ends();
+    for (int partition : List.copyOf(offsets.keySet())) {
+      long end = ends.getOrDefault(partition, 0L);
+      if (log.isRead(Map.of(partition, end), this::next)) {
+        advance(partition, end);
+        if (now - readMillis.getOrDefault(partition, 0L) > tombstoneMillis / 4) {
+          readMillis.put(partition, now);
+        }
+      }
+    }
+  }
+
+  private void checkBeginning(int partition, long next, long beginning) {
+    if (beginning > next) {
+      report(
+          "%s-%d was read up to offset %d, but the topic has deleted the records before %d"
+              .formatted(topic, partition, next, beginning));
+      trimmed.add(partition);
+    }
+  }
+
+  private long queryTombstoneMillis() {
+    try {
+      return log.tombstoneMillis().orElse(Long.MAX_VALUE);
+    } catch (AuthorizationException e) {
+      if (mayReadSettings) {
+        LOG.warn(
+            "Expired tombstones are not noticed without the right DescribeConfigs for {}", topic);
+      }
+      mayReadSettings = false;
+      return Long.MAX_VALUE;
+    }
+  }
+
+  private String createdAgain() {
+    return "The topic "
+        + topic
+        + " was created again or truncated, and may have lost unread records";
+  }
+
+  private void report(String loss) {
+    if (!acceptsLoss) {
+      throw new IllegalStateException(loss + ". " + REMEDY);
+    }
+    LOG.warn(loss);
+  }
+
+  private static <T> T ask(Supplier<T> request) {
+    for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+      try {
+        return request.get();
+      } catch (KafkaException e) {
+        LOG.debug("A request to the broker failed and is retried", e);
+        LockSupport.parkNanos(INTERVAL_MIN.toNanos());
+      }
+    }
+    return request.get();
+  }
+}
