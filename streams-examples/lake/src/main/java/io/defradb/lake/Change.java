@@ -3,11 +3,15 @@ package io.defradb.lake;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.consumer.FieldEncodings;
+import io.defradb.connect.consumer.SnapshotMarker;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
@@ -27,23 +31,24 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
   /** The prefix of schema names that belong to the connector instead of a collection. */
   private static final String CONNECTOR = "io.defradb.connector.";
 
+  private static final Pattern DOC_ID_PATTERN = Pattern.compile("bae-[0-9a-f-]{36}");
+
   static final Map<String, String> EVENT_COLUMNS = eventColumns();
 
   /**
    * Parses a record. Returns null for an ordinary tombstone, which follows its delete event, and
    * for a connector's record about something else, such as a notification.
+   *
+   * @throws LakeException if the record is not a change event with its schema
    */
-  static @Nullable Change of(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
+  static @Nullable Change of(
+      ConsumerRecord<byte[], byte[]> record, ObjectMapper json, FieldColumns fieldColumns) {
     if (record.headers().lastHeader("defradb.docID") != null) { // only beside another key
       throw unreadable(record, null);
     }
     boolean isErasure = record.headers().lastHeader("defradb.erased") != null;
     if (record.value() == null) { // compaction may have removed the delete event of an erasure
-      String docId = isErasure ? keyDocId(record, json) : "";
-      return docId.isEmpty()
-          ? null
-          : new Change(
-              json.createObjectNode().put(DOC_ID, docId), new Columns(EVENT_COLUMNS), true);
+      return isErasure ? erasure(keyDocId(record, json), json) : null;
     }
     JsonNode message;
     try {
@@ -60,6 +65,12 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
       throw unreadable(record, null);
     }
     JsonNode source = event.path("source");
+    if (!source.path("docID").isTextual() || !source.path("seq").isNumber()) {
+      throw unreadable(record, null);
+    }
+    if (isErasure) {
+      return erasure(source.path("docID").asText(), json);
+    }
     ObjectNode row =
         row(
             record,
@@ -74,8 +85,9 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
     row.put("__ts_ms", event.path("ts_ms").asLong());
     String image = event.path("after").isObject() ? "after" : "before";
     JsonNode document = event.path(image);
-    JsonNode fields = after(schema).path("fields");
-    Map<String, String> names = Columns.names(fields);
+    JsonNode documentSchema = FieldEncodings.documentSchema(message);
+    JsonNode fields = documentSchema.path("fields");
+    Map<String, String> names = fieldColumns.names(documentSchema);
     for (JsonNode field : fields) {
       String name = field.path("field").asText();
       if (document.has(name)) {
@@ -88,7 +100,20 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
       omitted.forEach(row.putArray(OMITTED)::add);
       columns = columns.and(new Columns(Map.of(OMITTED, "VARCHAR[]")));
     }
-    return new Change(row, columns, isErasure);
+    return new Change(row, columns, false);
+  }
+
+  /** Returns the marker of a snapshot, or null for any other record. */
+  static @Nullable SnapshotMarker marker(ConsumerRecord<byte[], byte[]> record) {
+    try {
+      return SnapshotMarker.of(record.headers(), record.timestamp());
+    } catch (IllegalArgumentException e) {
+      throw unreadable(record, e);
+    }
+  }
+
+  private static Change erasure(String docId, ObjectMapper json) {
+    return new Change(json.createObjectNode().put(DOC_ID, docId), new Columns(EVENT_COLUMNS), true);
   }
 
   boolean isDelete() {
@@ -96,16 +121,14 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
   }
 
   /**
-   * Returns the delete that a tombstone stands for, without the document's values. Returns null if
-   * the record is no tombstone, or does not name its feed.
+   * Returns the delete that a tombstone stands for, without the document's values. The tombstones
+   * of released sources name no feed, so their place in the topic decides.
    */
-  static @Nullable Change ofTombstone(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
+  static Change ofTombstone(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
     Header feed = record.headers().lastHeader("defradb.feedId");
-    if (record.value() != null || feed == null) {
-      return null;
-    }
     long seq = number(record, "defradb.seq", 0);
-    ObjectNode row = row(record, json, keyDocId(record, json), "d", text(feed), seq);
+    ObjectNode row =
+        row(record, json, keyDocId(record, json), "d", feed == null ? "" : text(feed), seq);
     return new Change(row.put("__ts_ms", record.timestamp()), new Columns(EVENT_COLUMNS), false);
   }
 
@@ -117,13 +140,13 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
       String feed,
       long seq) {
     Header group = record.headers().lastHeader("defradb.group");
-    String partial = record.headers().lastHeader("defradb.partial") == null ? "" : "/";
+    boolean isPartial = feed.isEmpty() || record.headers().lastHeader("defradb.partial") != null;
+    String partial = isPartial ? "/" : "";
     return json.createObjectNode()
         .put(DOC_ID, docId)
         .put("__op", op)
         .put("__seq", number(record, "defradb.asOf", seq))
-        .put("__feed", (group == null ? partial : text(group) + "/") + feed)
-        .put("__offset", record.offset());
+        .put("__feed", (group == null ? partial : text(group) + "/") + feed);
   }
 
   private static long number(ConsumerRecord<byte[], byte[]> record, String name, long fallback) {
@@ -146,27 +169,27 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
             .toList();
   }
 
-  /** Returns the DocID in the key of a tombstone; empty if the key is another field. */
+  /** Returns the DocID in the key of a tombstone, whichever converter has written it. */
   private static String keyDocId(ConsumerRecord<byte[], byte[]> record, ObjectMapper json) {
+    byte[] bytes = record.key() == null ? new byte[0] : record.key();
+    Matcher found = DOC_ID_PATTERN.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
+    if (found.find()) {
+      return found.group();
+    }
     try {
-      JsonNode key = record.key() == null ? json.missingNode() : json.readTree(record.key());
-      return (key.has("payload") ? key.path("payload") : key).path("docID").asText();
-    } catch (IOException notJson) {
-      return "";
+      JsonNode key = json.readTree(bytes);
+      JsonNode docId = (key.has("payload") ? key.path("payload") : key).path("docID");
+      if (!docId.isTextual()) {
+        throw unreadable(record, null);
+      }
+      return docId.asText();
+    } catch (IOException e) {
+      throw unreadable(record, e);
     }
   }
 
   private static String text(Header header) {
     return header.value() == null ? "" : new String(header.value(), StandardCharsets.UTF_8);
-  }
-
-  private static JsonNode after(JsonNode schema) {
-    for (JsonNode field : schema.path("fields")) {
-      if (field.path("field").asText().equals("after")) {
-        return field;
-      }
-    }
-    return schema.path("after");
   }
 
   private static LakeException unreadable(

@@ -9,7 +9,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -33,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class Changelog implements AutoCloseable {
-  private static final String ROWS = "rows.ndjson";
-  private static final String WRITING = "parquet.writing";
-
   /** The locked file. Engines ignore it, because its name begins with a dot. */
   private static final String LOCK = ".lock";
 
@@ -55,6 +51,10 @@ final class Changelog implements AutoCloseable {
   private final Set<String> erasures = new HashSet<>();
   private long next;
   private long first;
+
+  /** The offset after the last record, which {@link #readTo} does not move. */
+  private long afterRecord;
+
   private long rows;
   private @Nullable Columns columns;
 
@@ -75,15 +75,21 @@ final class Changelog implements AutoCloseable {
     this.json = json;
     this.erased = new ErasedDocuments(folder.toAbsolutePath().resolveSibling(""), duck);
     this.lock = locked(folder.resolve(LOCK));
-    Files.deleteIfExists(folder.resolve(ROWS));
-    Files.deleteIfExists(folder.resolve(WRITING));
+    Files.deleteIfExists(folder.resolve(CollectionFiles.ROWS));
+    Files.deleteIfExists(folder.resolve(CollectionFiles.WRITING));
     this.next = nextOffset(folder);
     this.first = next;
+    this.afterRecord = next;
+  }
+
+  /** Returns the offset after the records that were read. */
+  long next() {
+    return next;
   }
 
   /** Returns the offset after the last one in a file. */
-  long next() {
-    return next;
+  long written() {
+    return first;
   }
 
   /** Returns the number of collected rows that are not in a file yet. */
@@ -92,17 +98,17 @@ final class Changelog implements AutoCloseable {
   }
 
   /**
-   * Adds the row of a record. A tombstone gets a row only after a gap, where compaction may have
-   * removed its delete event.
+   * Returns the change of the next record, or null if it gets no row. A tombstone gets a row unless
+   * its delete event has one, which compaction may have removed.
    */
-  void add(ConsumerRecord<byte[], byte[]> record) throws IOException, SQLException {
-    Change change = Change.of(record, json);
-    if (change == null && record.offset() > next) {
+  @Nullable Change parse(long offset, ConsumerRecord<byte[], byte[]> record, FieldColumns fields) {
+    Change change = Change.of(record, json, fields);
+    if (change == null && record.value() == null && offset > afterRecord) {
       Change delete = Change.ofTombstone(record, json);
-      change = delete == null || delete.row().path(Change.DOC_ID).equals(lastDocId) ? null : delete;
+      change = delete.row().path(Change.DOC_ID).equals(lastDocId) ? null : delete;
     }
     lastDocId = change == null || !change.isDelete() ? null : change.row().path(Change.DOC_ID);
-    add(record.offset(), change);
+    return change;
   }
 
   /** Adds the row of the record at {@code offset}. {@code change} is null if it has none. */
@@ -117,13 +123,14 @@ final class Changelog implements AutoCloseable {
       }
       columns = columns == null ? change.columns() : columns.and(change.columns());
       if (gathered == null) {
-        gathered = Files.newBufferedWriter(folder.resolve(ROWS));
+        gathered = Files.newBufferedWriter(folder.resolve(CollectionFiles.ROWS));
       }
-      gathered.write(json.writeValueAsString(change.row()));
+      gathered.write(json.writeValueAsString(change.row().put("__offset", offset)));
       gathered.write('\n');
       rows++;
     }
     next = offset + 1;
+    afterRecord = next;
   }
 
   /**
@@ -141,32 +148,21 @@ final class Changelog implements AutoCloseable {
       return;
     }
     gathered.close();
-    Path writing = folder.resolve(WRITING);
+    Path writing = folder.resolve(CollectionFiles.WRITING);
     if (!erasures.isEmpty()) { // first, because the new file moves the position past them
       erased.erase(erasures, writing);
       erasures.clear();
     }
-    try (Statement statement = duck.createStatement()) {
-      statement.execute(
-          "COPY (SELECT *"
-              + columns.replacedTimes(typesInFiles())
-              + " FROM read_json("
-              + Sql.text(folder.resolve(ROWS).toString())
-              + ", format = 'newline_delimited', hive_partitioning = false, columns = "
-              + columns.toSql()
-              + ")"
-              + erased.exclusion()
-              + ") TO "
-              + Sql.text(writing.toString())
-              + " (FORMAT parquet, COMPRESSION zstd)");
-    }
-    sync(writing);
-    Files.move(
+    CollectionFiles.write(
+        duck,
+        "SELECT *%s FROM %s%s"
+            .formatted(
+                columns.replacedTimes(typesInFiles()),
+                columns.readFrom(folder.resolve(CollectionFiles.ROWS)),
+                erased.exclusion()),
         writing,
-        folder.resolve(new ChangelogFile(first, next - 1).name()),
-        StandardCopyOption.ATOMIC_MOVE);
-    sync(folder);
-    Files.delete(folder.resolve(ROWS));
+        folder.resolve(new ChangelogFile(first, next - 1).name()));
+    Files.delete(folder.resolve(CollectionFiles.ROWS));
     gathered = null;
     columns = null;
     rows = 0;
@@ -177,7 +173,7 @@ final class Changelog implements AutoCloseable {
    * Returns the types of the columns in the collection's newest files, by name. The files are read
    * only once.
    */
-  private Map<String, String> typesInFiles() throws IOException, SQLException {
+  Map<String, String> typesInFiles() throws IOException, SQLException {
     Map<String, String> known = typesInFiles;
     if (known != null) {
       return known;
@@ -232,12 +228,6 @@ final class Changelog implements AutoCloseable {
       return channel.tryLock();
     } catch (OverlappingFileLockException e) { // by a writer in this process
       return null;
-    }
-  }
-
-  static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
     }
   }
 

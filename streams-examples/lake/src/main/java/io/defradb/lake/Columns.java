@@ -4,52 +4,22 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.StringJoiner;
-import java.util.TreeSet;
 
 /**
  * The names and SQL types of the columns of a data lake's Parquet file, derived from the Kafka
  * Connect schema of a change event. The types follow the schema's {@code boolean}, {@code int64},
- * {@code double}, {@code float}, {@code string}, {@code bytes} and arrays of these. Times with a
- * zone and Connect's Timestamps become {@code TIMESTAMPTZ}. JSON remains text, so that every digit
- * is kept.
+ * {@code double}, {@code float}, {@code string} and arrays of these; other values are text. Times
+ * with a zone and Connect's Timestamps become {@code TIMESTAMPTZ}. JSON remains text, so that every
+ * digit is kept.
  */
 record Columns(Map<String, String> types) {
   private static final String ZONED_TIMESTAMP = "io.debezium.time.ZonedTimestamp";
   private static final String TIMESTAMP = "org.apache.kafka.connect.data.Timestamp";
-
-  /**
-   * Returns the column of each field. It has the field's name, unless that equals one of an earlier
-   * field or of the event when ignoring case, as SQL does. Then it begins with three underscores.
-   * Patches append fields, so a field keeps its column.
-   *
-   * @param fields of a struct schema as Connect's JsonConverter writes it
-   */
-  static Map<String, String> names(JsonNode fields) {
-    Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
-    taken.addAll(Change.EVENT_COLUMNS.keySet());
-    taken.add(Lake.PARTITION_COLUMN);
-    taken.add(Change.OMITTED);
-    Map<String, String> names = new HashMap<>();
-    for (JsonNode field : fields) {
-      String name = field.path("field").asText();
-      String column = name;
-      if (name.equals(Change.DOC_ID)) {
-        names.put(name, name); // the event's own data
-        continue;
-      }
-      while (!taken.add(column)) {
-        column = "___" + column; // the event's own columns begin with two
-      }
-      names.put(name, column);
-    }
-    return names;
-  }
 
   /** Returns the columns of {@code fields}. {@code names} maps fields to columns. */
   static Columns of(JsonNode fields, Map<String, String> names) {
@@ -59,6 +29,14 @@ record Columns(Map<String, String> types) {
       types.put(names.getOrDefault(name, name), type(field));
     }
     return new Columns(types);
+  }
+
+  /** Returns whether a column that has a type in DuckDB's notation can continue with a field. */
+  static boolean canStore(String existing, JsonNode field) {
+    String stored = existing.replace("TIMESTAMP WITH TIME ZONE", "TIMESTAMPTZ");
+    String sent = type(field);
+    return stored.replace("INTEGER", "BIGINT").equals(sent.replace("INTEGER", "BIGINT"))
+        || stored.equals(sent.replace("TIMESTAMPTZ", "BIGINT")); // See replacedTimes.
   }
 
   /** Returns false if a common column has two types, because such rows cannot share a file. */
@@ -79,16 +57,12 @@ record Columns(Map<String, String> types) {
     return new Columns(both);
   }
 
-  /** Returns the {@code columns} argument for DuckDB's {@code read_json}. */
-  String toSql() {
-    var sql = new StringBuilder("{");
-    types.forEach(
-        (name, type) ->
-            sql.append(sql.length() > 1 ? ", " : "")
-                .append(Sql.name(name))
-                .append(": ")
-                .append(Sql.text(type)));
-    return sql.append('}').toString();
+  /** Returns the table function that reads these columns from a file with a JSON row per line. */
+  String readFrom(Path rows) {
+    var columns = new StringJoiner(", ", "{", "}");
+    types.forEach((name, type) -> columns.add(Sql.name(name) + ": " + Sql.text(type)));
+    return "read_json(%s, format = 'newline_delimited', hive_partitioning = false, columns = %s)"
+        .formatted(Sql.text(rows.toString()), columns);
   }
 
   /**
@@ -138,16 +112,8 @@ record Columns(Map<String, String> types) {
       case "double" -> "DOUBLE";
       case "string" ->
           schema.path("name").asText().equals(ZONED_TIMESTAMP) ? "TIMESTAMPTZ" : "VARCHAR";
-      case "bytes" -> "VARCHAR"; // base64, as in the event
       case "array" -> type(schema.path("items")) + "[]";
-      default ->
-          throw new LakeException(
-              "The field "
-                  + schema.path("field")
-                  + " has the type "
-                  + type
-                  + ", which has no column",
-              null);
+      default -> "VARCHAR"; // bytes in base64 and structs in JSON, as in the event
     };
   }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -48,29 +47,38 @@ final class ErasedDocuments {
    * rows, because its name is a position. After a crash, the call can be repeated.
    *
    * @param writing temporary file in the same file system
+   * @throws LakeException if files of other programs may still have the documents
    */
   void erase(Set<String> docIds, Path writing) throws IOException, SQLException {
     remember(docIds);
     String isErased = "_docID IN (" + literals(docIds) + ")";
-    List<Path> files =
-        Lake.files(collection); // of all partitions, because their number may have changed
+    // All partitions are searched, because their number may have changed.
+    List<Path> files = Lake.files(collection).stream().filter(CollectionFiles::isOwn).toList();
     for (int from = 0; from < files.size(); from += FILES_PER_SEARCH) {
       for (Path file :
           search(files.subList(from, Math.min(files.size(), from + FILES_PER_SEARCH)), isErased)) {
-        try (Statement statement = duck.createStatement()) {
-          statement.execute(
-              "COPY (SELECT * FROM read_parquet("
-                  + Sql.text(file.toString())
-                  + ", hive_partitioning = false) WHERE NOT "
-                  + isErased
-                  + ") TO "
-                  + Sql.text(writing.toString())
-                  + " (FORMAT parquet, COMPRESSION zstd)");
-        }
-        Changelog.sync(writing);
-        Files.move(writing, file, StandardCopyOption.ATOMIC_MOVE);
-        Changelog.sync(file.resolveSibling("."));
+        String rest =
+            "FROM read_parquet(%s, hive_partitioning = false) WHERE NOT %s"
+                .formatted(Sql.text(file.toString()), isErased);
+        CollectionFiles.write(duck, rest, writing, file);
       }
+    }
+    List<Path> foreign =
+        CollectionFiles.foreign(collection).stream().filter(it -> mayHave(it, isErased)).toList();
+    if (!foreign.isEmpty()) {
+      throw new LakeException(
+          "Files of other programs may still have the values of an erased document: "
+              + Lake.listed(foreign)
+              + ". Delete them or move them away, and restart the writer",
+          null);
+    }
+  }
+
+  private boolean mayHave(Path file, String condition) {
+    try {
+      return !search(List.of(file), condition).isEmpty();
+    } catch (SQLException e) {
+      return true; // The file is not Parquet, or has no DocIDs.
     }
   }
 
@@ -80,8 +88,8 @@ final class ErasedDocuments {
         docId ->
             lines.add(JsonNodeFactory.instance.objectNode().put(Change.DOC_ID, docId).toString()));
     Files.write(list, lines, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    Changelog.sync(list);
-    Changelog.sync(collection);
+    CollectionFiles.sync(list);
+    CollectionFiles.sync(collection);
   }
 
   /** Returns the files with matching rows. Only their DocIDs are read. */

@@ -32,6 +32,11 @@ final class Lake implements AutoCloseable {
   /** Prefix of a partition's folder, from which query engines derive the partition column. */
   static final String PARTITION = PARTITION_COLUMN + "=";
 
+  /** The SQL for the ID of a row's feed, without the group that may precede it. */
+  static final String FEED_ID = "split_part(__feed, '/', -1)";
+
+  private static final int FILES_LISTED = 10;
+
   /** The column with the files' paths. The space in it prevents a conflict with a field. */
   private static final String FILE_COLUMN = "the file";
 
@@ -111,6 +116,24 @@ final class Lake implements AutoCloseable {
     return files;
   }
 
+  /** Returns the numbers of the partitions that have a folder. */
+  static List<Integer> partitions(Path collection) throws IOException {
+    try (Stream<Path> folders = Files.list(collection)) {
+      return folders
+          .filter(Lake::isPartition)
+          .map(folder -> folder.getFileName().toString().substring(PARTITION.length()))
+          .filter(number -> number.matches("\\d{1,9}"))
+          .map(Integer::valueOf)
+          .toList();
+    }
+  }
+
+  /** Names files in a message. */
+  static String listed(List<Path> files) {
+    return files.stream().limit(FILES_LISTED).map(Path::toString).collect(Collectors.joining(", "))
+        + (files.size() > FILES_LISTED ? " and more" : "");
+  }
+
   private static boolean isPartition(Path folder) {
     return folder.getFileName().toString().startsWith(PARTITION) && Files.isDirectory(folder);
   }
@@ -118,7 +141,7 @@ final class Lake implements AutoCloseable {
   /**
    * Returns one line for each collection that cannot be read under its usual name, or not at all:
    * names that differ only in case, unreadable files. Also names the collections that combine the
-   * feeds of replaced nodes.
+   * feeds of replaced nodes, lack files, or have files of other programs.
    */
   List<String> notes() {
     return List.copyOf(notes);
@@ -170,39 +193,51 @@ final class Lake implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns the statement of a collection's view: the last change of each document, unless it is a
-   * delete. Sequence numbers order only the changes of one feed, so the topic's order chooses the
-   * feed. A new feed may belong to a node that never had the earlier documents, so they stay unless
-   * the caller names it as replacing them.
-   */
+  /** Returns the statement of a collection's view, which has its current documents. */
   static String current(String changes, String replacingFeed) {
     return """
-    WITH "a feed" AS (SELECT min(__ts_ms) AS since FROM %1$s WHERE __feed = %2$s),
-    "later feeds" AS (
-      SELECT __feed FROM %1$s GROUP BY __feed HAVING min(__ts_ms) >= (SELECT since FROM "a feed")),
-    "kept rows" AS (
-      SELECT *, max(__ts_ms) OVER (PARTITION BY "_docID", __partition) AS "last time" FROM %1$s
-      WHERE (SELECT since FROM "a feed") IS NULL OR __feed IN (FROM "later feeds")
-        OR contains(__feed, '/') AND __ts_ms >= (SELECT since FROM "a feed")),
-    "last feed" AS (
-      SELECT * FROM "kept rows" QUALIFY __feed = first_value(__feed)
-        OVER (PARTITION BY "_docID" ORDER BY "last time" DESC, __offset DESC))
     SELECT * EXCLUDE (__op, __seq, __feed, __cid, __height, __schema, __ts_ms, __offset,
-      __partition, "last time") FROM "last feed"
+      __partition, "feed id", "last time", "is read again") FROM (%s)
+    """
+        .formatted(lastRows(changes, replacingFeed));
+  }
+
+  /**
+   * Returns the statement for the last change of each document, unless it is a delete. Sequence
+   * numbers order only the changes of one feed, so the topic's order chooses the feed. A snapshot
+   * replaces the rows that were made and sent before it, so it repairs any of them. A new feed may
+   * belong to a node that never had the earlier documents, so they stay unless the caller names it
+   * as replacing them.
+   */
+  static String lastRows(String changes, String replacingFeed) {
+    return """
+    WITH "a feed" AS (
+      SELECT coalesce(max(__ts_ms) FILTER (__feed = %2$s), min(__ts_ms)) AS "replaces until"
+      FROM %1$s WHERE %3$s = %2$s AND %2$s <> ''),
+    "kept rows" AS (
+      SELECT *, %3$s AS "feed id", max(__ts_ms) OVER "its partition" AS "last time",
+        coalesce(__offset < max(__offset) FILTER (__op = 'r') OVER "its partition"
+          AND __ts_ms < max(__ts_ms) FILTER (__op = 'r') OVER "its partition", false)
+          AS "is read again"
+      FROM %1$s WHERE %3$s IN (%2$s, '') OR coalesce(__ts_ms >= (FROM "a feed"), true)
+      WINDOW "its partition" AS (PARTITION BY "_docID", __partition)),
+    "last feed" AS (
+      SELECT * FROM "kept rows" QUALIFY "feed id" = first_value("feed id")
+        OVER (PARTITION BY "_docID" ORDER BY "last time" DESC, __offset DESC, __ts_ms DESC))
+    SELECT * FROM "last feed"
     QUALIFY row_number() OVER (PARTITION BY "_docID"
-        ORDER BY __seq DESC, __ts_ms DESC, __offset DESC) = 1
+        ORDER BY "is read again", __seq DESC, "last time" DESC, __offset DESC, __ts_ms DESC) = 1
       AND __op <> 'd'
     """
-        .formatted(changes, Sql.text(replacingFeed));
+        .formatted(changes, Sql.text(replacingFeed), FEED_ID);
   }
 
   private void addViews(String collection, ViewNames views) throws IOException {
     String changes = Sql.name(views.changes());
     String documents = Sql.name(views.documents());
+    List<Path> files = files(folder.resolve(collection));
     try (Statement statement = duck.createStatement()) {
-      statement.execute(
-          "CREATE VIEW " + changes + " AS " + changes(files(folder.resolve(collection))));
+      statement.execute("CREATE VIEW " + changes + " AS " + changes(files));
       statement.execute("CREATE VIEW " + documents + " AS " + current(changes, replacingFeed));
       noteFormerFeeds(statement, collection, changes);
     } catch (SQLException e) { // the other collections remain readable
@@ -210,6 +245,7 @@ final class Lake implements AutoCloseable {
       notes.add("The collection " + collection + " cannot be read: " + firstLine(e));
       return;
     }
+    noteFiles(collection, files);
     if (!views.areUsual(collection)) {
       notes.add(
           "Some names differ only in case, which SQL ignores: the collection "
@@ -221,21 +257,50 @@ final class Lake implements AutoCloseable {
     }
   }
 
-  /** Adds a note if a collection has rows from before its node's newest feed. */
+  private void noteFiles(String collection, List<Path> files) {
+    List<Path> foreign = files.stream().filter(file -> !CollectionFiles.isOwn(file)).toList();
+    if (!foreign.isEmpty()) {
+      notes.add(
+          "The collection %s includes the rows of files that its writer has not made: %s"
+              .formatted(collection, listed(foreign)));
+    }
+    List<Path> afterGaps = CollectionFiles.afterGaps(files);
+    if (!afterGaps.isEmpty()) {
+      notes.add(
+          "The collection %s may lack changes, because files are missing before %s"
+              .formatted(collection, listed(afterGaps)));
+    }
+  }
+
+  /** Adds a note if a collection has documents that naming its newest feed would omit. */
   private void noteFormerFeeds(Statement statement, String collection, String changes)
       throws SQLException {
-    String sql =
-        "SELECT count(DISTINCT __feed), arg_max(__feed, __ts_ms) FROM "
-            + changes
-            + " WHERE NOT contains(__feed, '/')";
-    try (ResultSet feeds = statement.executeQuery(sql)) {
-      if (feeds.next() && feeds.getLong(1) > 1 && !feeds.getString(2).equals(replacingFeed)) {
+    String newest;
+    long until;
+    try (ResultSet feeds =
+        statement.executeQuery(
+            """
+            SELECT count(DISTINCT %s), arg_max(__feed, __ts_ms) FILTER (__feed NOT LIKE '%%/%%'),
+              max(__ts_ms) FILTER (__feed NOT LIKE '%%/%%') FROM %s WHERE __op <> 'd'
+            """
+                .formatted(FEED_ID, changes))) {
+      if (!feeds.next() || feeds.getLong(1) < 2 || feeds.getString(2) == null) {
+        return;
+      }
+      newest = feeds.getString(2);
+      until = feeds.getLong(3);
+    }
+    try (ResultSet former =
+        statement.executeQuery(
+            "SELECT count(*) FROM (%s) WHERE \"feed id\" <> %s AND __ts_ms < %s"
+                .formatted(lastRows(changes, replacingFeed), Sql.text(newest), until))) {
+      if (former.next() && former.getLong(1) > 0) {
         notes.add(
             "The collection "
                 + collection
                 + " includes documents of former feeds, which its node may no longer have. To omit"
                 + " them, add --replacing-feed "
-                + feeds.getString(2));
+                + newest);
       }
     }
   }
@@ -245,7 +310,7 @@ final class Lake implements AutoCloseable {
    * explicitly, and {@code name=value} in a path creates no column, because the folders above the
    * lake may have any names.
    */
-  private static String changes(List<Path> files) {
+  static String changes(List<Path> files) {
     return "SELECT COLUMNS(lambda name: lower(name) NOT IN ("
         + Sql.text(PARTITION_COLUMN)
         + ", "

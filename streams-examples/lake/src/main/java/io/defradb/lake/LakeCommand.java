@@ -1,10 +1,15 @@
 package io.defradb.lake;
 
+import io.defradb.connect.consumer.Broker;
+import io.defradb.connect.consumer.SweepRule;
 import io.defradb.text.ControlCharacters;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -77,6 +82,30 @@ public final class LakeCommand {
             "Seconds after which a file with fewer rows is written (default: ${DEFAULT-VALUE}).")
     long seconds = 60;
 
+    @Option(
+        names = "--max-sweep-percent",
+        description =
+            "Share of the documents that a complete snapshot may remove; 0 = all stay (default: ${DEFAULT-VALUE}).")
+    int sweepPercentMax = SweepRule.DEFAULT_PERCENT;
+
+    @Option(
+        names = "--confirmed-sweeps",
+        split = ",",
+        description = "Snapshots that may remove any share.")
+    Set<String> confirmedSweeps = new HashSet<>();
+
+    @Option(
+        names = "--new-columns",
+        paramLabel = "COLLECTION.FIELD",
+        split = ",",
+        description = "Fields that get a further column if their encoding changes.")
+    Set<String> newColumns = new HashSet<>();
+
+    @Option(
+        names = "--accept-loss",
+        description = "Continue past records that a topic has lost, or that cannot be read.")
+    boolean acceptsLoss;
+
     @Override
     public Integer call() throws Exception {
       var isWanted = new AtomicBoolean(true);
@@ -93,9 +122,16 @@ public final class LakeCommand {
                     }
                   },
                   "lake-end"));
+      var sweeps =
+          new SweepRule(
+              sweepPercentMax, confirmedSweeps, acceptsLoss ? "--accept-loss is set" : "");
+      var options =
+          new WriterOptions(rows, Duration.ofSeconds(seconds), acceptsLoss, sweeps, newColumns);
       try (Connection duck = Lake.memory();
+          var broker = new Broker(Map.of("bootstrap.servers", brokers));
           var writer =
-              new LakeWriter(brokers, folder, prefix, rows, Duration.ofSeconds(seconds), duck)) {
+              new LakeWriter(
+                  LakeWriter.consumer(brokers), broker::endsOf, folder, prefix, options, duck)) {
         writer.run(isWanted::get);
       } finally {
         ended.countDown();
@@ -111,7 +147,7 @@ public final class LakeCommand {
 
     @Option(
         names = "--replacing-feed",
-        description = "Omit the documents that were written before this feed began.")
+        description = "Omit the documents of the feeds before this one.")
     String replacingFeed = "";
   }
 

@@ -1,29 +1,30 @@
 package io.defradb.lake;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.connect.consumer.LossWatch;
+import io.defradb.connect.consumer.TopicLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Consumes change events from the Kafka topics with a given prefix, and writes each exactly once to
@@ -32,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * one poll.
  */
 final class LakeWriter implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LakeWriter.class);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration LOOK_FOR_TOPICS = Duration.ofSeconds(5);
 
@@ -41,66 +41,71 @@ final class LakeWriter implements AutoCloseable {
 
   private final Path folder;
   private final String prefix;
-  private final long rowsMax;
-  private final Duration wait;
+  private final WriterOptions options;
   private final Connection duck;
   private final Consumer<byte[], byte[]> consumer;
-  private final ObjectMapper json = new ObjectMapper();
-  private final Map<TopicPartition, Changelog> changelogs = new HashMap<>();
+  private final Function<String, TopicLog> topics;
+  private final Map<String, CollectionWriter> collections = new HashMap<>();
   private long lookedAt = Long.MIN_VALUE;
 
   /**
-   * Creates a writer.
+   * Creates a writer that reads with {@code consumer}, and closes it at the end.
    *
+   * @param topics describes the topic of a name
    * @param prefix of the topics, without its dot
-   * @param rowsMax number of rows of a partition after which a file is written
-   * @param wait time after which files are written in any case
    */
   LakeWriter(
-      String brokers, Path folder, String prefix, long rowsMax, Duration wait, Connection duck) {
-    this(
-        new KafkaConsumer<>(
-            settings(brokers), new ByteArrayDeserializer(), new ByteArrayDeserializer()),
-        folder,
-        prefix,
-        rowsMax,
-        wait,
-        duck);
-  }
-
-  /** Creates a writer that reads with {@code consumer}, and closes it at the end. */
-  LakeWriter(
       Consumer<byte[], byte[]> consumer,
+      Function<String, TopicLog> topics,
       Path folder,
       String prefix,
-      long rowsMax,
-      Duration wait,
+      WriterOptions options,
       Connection duck) {
     this.consumer = consumer;
+    this.topics = topics;
     this.folder = folder;
     this.prefix = prefix + ".";
-    this.rowsMax = rowsMax;
-    this.wait = wait;
+    this.options = options;
     this.duck = duck;
   }
 
-  /** Writes while {@code isWanted}, and finally the remaining rows. */
+  /**
+   * Writes while {@code isWanted}, and finally the remaining rows. If a collection cannot continue,
+   * the rows that were read before are written, too.
+   */
   void run(BooleanSupplier isWanted) throws IOException, SQLException, InterruptedException {
+    try {
+      follow(isWanted);
+    } catch (SQLException | RuntimeException failure) {
+      for (CollectionWriter collection : collections.values()) {
+        try {
+          collection.finish();
+        } catch (IOException | SQLException | RuntimeException e) {
+          failure.addSuppressed(e);
+        }
+      }
+      throw failure;
+    }
+  }
+
+  private void follow(BooleanSupplier isWanted)
+      throws IOException, SQLException, InterruptedException {
     long finishedAt = System.nanoTime();
     while (isWanted.getAsBoolean()) {
       lookForTopics();
-      if (changelogs.isEmpty()) {
+      if (collections.isEmpty()) {
         Thread.sleep(POLL.toMillis()); // a consumer without partitions cannot be polled
         continue;
       }
-      for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
-        Changelog changelog = changelog(new TopicPartition(record.topic(), record.partition()));
-        changelog.add(record);
-        if (changelog.waiting() >= rowsMax) {
-          changelog.finish();
+      collections.values().forEach(CollectionWriter::checkIfDue);
+      try {
+        for (ConsumerRecord<byte[], byte[]> record : consumer.poll(POLL)) {
+          collection(record.topic()).add(record);
         }
+      } catch (OffsetOutOfRangeException e) {
+        throw LossWatch.outOfRange(e.offsetOutOfRangePartitions());
       }
-      if (System.nanoTime() - finishedAt >= wait.toNanos()) {
+      if (System.nanoTime() - finishedAt >= options.interval().toNanos()) {
         finish();
         finishedAt = System.nanoTime();
       }
@@ -109,57 +114,50 @@ final class LakeWriter implements AutoCloseable {
   }
 
   private void finish() throws IOException, SQLException {
+    for (TopicPartition partition : consumer.assignment()) {
+      collection(partition.topic()).advance(partition.partition(), consumer.position(partition));
+    }
     Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-    for (var entry : changelogs.entrySet()) {
-      Changelog changelog = entry.getValue();
-      long rows = changelog.waiting();
-      if (rows > 0) {
-        changelog.readTo(consumer.position(entry.getKey()));
-      }
-      changelog.finish();
-      if (rows > 0) {
-        LOG.info("{}: {} rows, up to offset {}", entry.getKey(), rows, changelog.next() - 1);
-        offsets.put(entry.getKey(), new OffsetAndMetadata(changelog.next()));
-      }
+    for (String topic : collections.keySet()) {
+      collection(topic)
+          .finish()
+          .forEach(
+              (partition, next) ->
+                  offsets.put(new TopicPartition(topic, partition), new OffsetAndMetadata(next)));
     }
     if (!offsets.isEmpty()) {
       consumer.commitAsync(offsets, null);
     }
+    for (CollectionWriter collection : collections.values()) {
+      collection.sweep();
+    }
   }
 
-  private void lookForTopics() throws IOException {
+  private void lookForTopics() throws IOException, SQLException {
     long now = System.nanoTime();
     if (lookedAt != Long.MIN_VALUE && now - lookedAt < LOOK_FOR_TOPICS.toNanos()) {
       return;
     }
     lookedAt = now;
-    List<TopicPartition> found = new ArrayList<>();
-    for (List<PartitionInfo> partitions : consumer.listTopics().values()) {
-      for (PartitionInfo partition : partitions) {
-        var key = new TopicPartition(partition.topic(), partition.partition());
-        if (isCollection(partition.topic(), prefix) && !changelogs.containsKey(key)) {
-          found.add(key);
-        }
+    Set<TopicPartition> assigned = new HashSet<>(consumer.assignment());
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    for (Map.Entry<String, List<PartitionInfo>> listed : consumer.listTopics().entrySet()) {
+      String topic = listed.getKey();
+      List<Integer> added =
+          listed.getValue().stream()
+              .map(PartitionInfo::partition)
+              .filter(partition -> !assigned.contains(new TopicPartition(topic, partition)))
+              .toList();
+      if (isCollection(topic, prefix) && !added.isEmpty()) {
+        collection(topic)
+            .open(added)
+            .forEach((partition, start) -> starts.put(new TopicPartition(topic, partition), start));
       }
     }
-    if (found.isEmpty()) {
-      return;
-    }
-    for (TopicPartition partition : found) {
-      Path place =
-          folder
-              .resolve(partition.topic().substring(prefix.length()))
-              .resolve(Lake.PARTITION + partition.partition());
-      changelogs.put(partition, new Changelog(place, duck, json));
-    }
-    consumer.assign(changelogs.keySet());
-    for (TopicPartition partition : found) {
-      long next = changelog(partition).next();
-      if (next == 0) {
-        consumer.seekToBeginning(List.of(partition));
-      } else {
-        consumer.seek(partition, next);
-      }
+    if (!starts.isEmpty()) {
+      assigned.addAll(starts.keySet());
+      consumer.assign(assigned);
+      starts.forEach(consumer::seek);
     }
   }
 
@@ -172,11 +170,19 @@ final class LakeWriter implements AutoCloseable {
     return !name.isEmpty() && name.indexOf('.') < 0 && !NO_COLLECTIONS.contains(name);
   }
 
-  private Changelog changelog(TopicPartition partition) {
-    return Objects.requireNonNull(changelogs.get(partition), "only what is assigned is read");
+  private CollectionWriter collection(String topic) throws IOException, SQLException {
+    CollectionWriter collection = collections.get(topic);
+    if (collection == null) {
+      Path place = folder.resolve(topic.substring(prefix.length()));
+      collection =
+          new CollectionWriter(
+              topic, place, topics.apply(topic), options, duck, InstantSource.system());
+      collections.put(topic, collection);
+    }
+    return collection;
   }
 
-  private static Properties settings(String brokers) {
+  static Consumer<byte[], byte[]> consumer(String brokers) {
     var settings = new Properties();
     settings.put(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, brokers);
     settings.put(ConsumerConfig.GROUP_ID_CONFIG, "defradb-lake");
@@ -186,14 +192,15 @@ final class LakeWriter implements AutoCloseable {
     // error.
     settings.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
     settings.put(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 5_000);
-    return settings;
+    settings.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
+    return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
   }
 
   @Override
   public void close() throws IOException {
     consumer.close();
-    for (Changelog changelog : changelogs.values()) {
-      changelog.close();
+    for (CollectionWriter collection : collections.values()) {
+      collection.close();
     }
   }
 }

@@ -34,7 +34,8 @@ record ViewNames(String documents, String changes) {
     return names;
   }
 
-  private static String free(String wanted, Collection<String> taken) {
+  /** Returns {@code wanted}, with a number if it is taken, and adds the result to {@code taken}. */
+  static String free(String wanted, Collection<String> taken) {
     String name = wanted;
     for (int number = 2; !taken.add(name); number++) {
       name = wanted + "_" + number;

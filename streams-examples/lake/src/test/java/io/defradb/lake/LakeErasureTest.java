@@ -61,7 +61,7 @@ class LakeErasureTest {
     write(0, change("a", "secret"), change("b", "Bob"));
     Path damaged = Files.writeString(folder.resolve("User/__partition=0/damaged.parquet"), "?");
     assertThatThrownBy(() -> write(0, change("a", "secret"), erasure("a")))
-        .isInstanceOf(SQLException.class);
+        .hasMessageContaining(damaged.toString());
     Files.delete(damaged);
     Files.writeString(folder.resolve("User/.erased"), "{\"_docID\":");
 
@@ -136,7 +136,7 @@ class LakeErasureTest {
   }
 
   private Change change(String docId, String name) {
-    return Change.of(event(docId, name), json);
+    return Records.change(event(docId, name));
   }
 
   private Change erasure(String docId) {
@@ -145,7 +145,7 @@ class LakeErasureTest {
 
   private Change marked(ConsumerRecord<byte[], byte[]> record, String header) {
     record.headers().add(header, "true".getBytes(UTF_8));
-    return Change.of(record, json);
+    return Records.change(record);
   }
 
   private List<Path> files() throws IOException {

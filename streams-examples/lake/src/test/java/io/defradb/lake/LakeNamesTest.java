@@ -154,7 +154,7 @@ class LakeNamesTest {
       payload.putObject("source").put("docID", "a").put("feedId", "f").put("seq", offset);
       byte[] value = json.writeValueAsBytes(event);
       changelog.add(
-          offset, Change.of(new ConsumerRecord<>("t", 0, offset, new byte[0], value), json));
+          offset, Records.change(new ConsumerRecord<>("t", 0, offset, new byte[0], value)));
       changelog.finish();
     }
   }

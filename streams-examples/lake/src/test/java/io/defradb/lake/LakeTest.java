@@ -90,8 +90,8 @@ class LakeTest {
         event("d", 2, "f", "b", fields(NAME), "{\"name\":\"Bob\"}"));
     try (Connection duck = Lake.memory();
         var changelog = new Changelog(lake.resolve("User/__partition=0"), duck, json)) {
-      changelog.add(tombstone(2, "b"));
-      changelog.add(tombstone(4, "a"));
+      changelog.add(2, changelog.parse(2, tombstone(2, "b"), Records.columns()));
+      changelog.add(4, changelog.parse(4, tombstone(4, "a"), Records.columns()));
       changelog.finish();
     }
 
@@ -350,14 +350,14 @@ class LakeTest {
                 + "\"fields\":[]},\"payload\":{\"id\":\"1\",\"type\":\"COMPLETED\"}}")
             .getBytes(StandardCharsets.UTF_8);
     var record = new ConsumerRecord<>("defradb.notifications", 0, 0, new byte[0], notification);
-    assertThat(Change.of(record, json)).isNull();
+    assertThat(Records.change(record)).isNull();
   }
 
   @Test
   void givenAnEventWithoutItsSchema_whenRead_thenTheErrorNamesWhereAndWhatIsNeeded() {
     byte[] bare = "{\"op\":\"c\",\"after\":{}}".getBytes(StandardCharsets.UTF_8);
     assertThatThrownBy(
-            () -> Change.of(new ConsumerRecord<>("defradb.User", 3, 14, new byte[0], bare), json))
+            () -> Records.change(new ConsumerRecord<>("defradb.User", 3, 14, new byte[0], bare)))
         .isInstanceOf(LakeException.class)
         .hasMessageContaining("defradb.User-3 at offset 14")
         .hasMessageContaining("schemas.enable");
@@ -385,7 +385,7 @@ class LakeTest {
             .add("defradb." + header, event.path(header).asText().getBytes(StandardCharsets.UTF_8));
       }
     }
-    return Change.of(record, json);
+    return Records.change(record);
   }
 
   private ObjectNode event(

@@ -1,0 +1,48 @@
+package io.defradb.lake;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.connect.consumer.PendingSweeps;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The knowledge of the writer about a collection that the Parquet files do not have. It is stored
+ * as JSON beside them. A folder of an earlier release has none.
+ *
+ * @param topicId the broker's ID of the topic, null = not known
+ * @param offsetBase added to the topic's offsets in files and positions, so that they keep growing
+ *     after the topic was created again
+ */
+record WriterState(
+    @Nullable String topicId,
+    long offsetBase,
+    Map<Integer, Position> partitions,
+    List<FieldColumns.Column> columns,
+    PendingSweeps sweeps) {
+  private static final String FILE = ".state";
+
+  /**
+   * Says how far a partition was read.
+   *
+   * @param written the offset after the last file
+   * @param next the offset after the further records that have no rows
+   * @param readMillis a time before which no unread tombstone was written
+   */
+  record Position(long written, long next, long readMillis) {}
+
+  static WriterState read(Path collection, ObjectMapper json) throws IOException {
+    Path file = collection.resolve(FILE);
+    return Files.exists(file)
+        ? json.readValue(Files.readAllBytes(file), WriterState.class)
+        : new WriterState(null, 0, Map.of(), List.of(), PendingSweeps.NONE);
+  }
+
+  void write(Path collection, ObjectMapper json) throws IOException {
+    Path writing = Files.write(collection.resolve(FILE + ".new"), json.writeValueAsBytes(this));
+    CollectionFiles.publish(writing, collection.resolve(FILE));
+  }
+}
