@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.streams.events.JsonSerde;
+import io.defradb.streams.guard.LossProcessor;
 import java.time.Duration;
 import java.time.Instant;
 import org.apache.kafka.common.serialization.Serde;
@@ -12,7 +13,6 @@ import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.KeyValue;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
-import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Materialized;
@@ -47,7 +47,7 @@ public final class ConflictAudit {
         Stores.keyValueStoreBuilder(
             Stores.persistentKeyValueStore(ConflictFinder.SEEN), Serdes.String(), Serdes.String()));
     KStream<String, JsonNode> found =
-        builder.stream(commits, Consumed.with(json, json))
+        LossProcessor.stream(builder, commits, json)
             .process(ConflictFinder::new, ConflictFinder.REGISTERS, ConflictFinder.SEEN);
     found.to(conflicts, Produced.with(Serdes.String(), json));
     found

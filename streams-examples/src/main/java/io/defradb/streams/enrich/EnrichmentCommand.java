@@ -1,6 +1,6 @@
 package io.defradb.streams.enrich;
 
-import io.defradb.streams.run.ExampleCommand;
+import io.defradb.streams.run.TableExampleCommand;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
       "Complete documents with values of another system's topic.",
       "The sink connector takes its output: primary.key.mode=docid, insert.mode=update."
     })
-public final class EnrichmentCommand extends ExampleCommand {
+public final class EnrichmentCommand extends TableExampleCommand {
   @Option(
       names = "--topic",
       required = true,

@@ -28,13 +28,26 @@ public record ChangeEvent(
     String schemaVersion,
     JsonNode after,
     List<String> leftOut) {
+  /** The field of a document that lists the values which its last event has left out. */
+  public static final String OMITTED = "__omitted";
+
   private static final String AFTER = "after.";
 
   public boolean isDelete() {
     return op.equals("d");
   }
 
-  /** Returns the document. Omitted values are taken from {@code before}, if present there. */
+  /** Returns the envelope of a delete without values. */
+  static ObjectNode delete(String docId, String feedId, long seq, long millis) {
+    ObjectNode event = JsonNodeFactory.instance.objectNode().put("op", "d").put("ts_ms", millis);
+    event.putObject("source").put("docID", docId).put("feedId", feedId).put("seq", seq);
+    return event;
+  }
+
+  /**
+   * Returns the document. Omitted values are listed in {@link #OMITTED}, and taken from {@code
+   * before} if present there.
+   */
   public JsonNode document(JsonNode before) {
     if (leftOut.isEmpty() || !(after instanceof ObjectNode sent)) {
       return after;
@@ -46,6 +59,7 @@ public record ChangeEvent(
         whole.set(field, before.get(field));
       }
     }
+    leftOut.forEach(whole.putArray(OMITTED)::add);
     return whole;
   }
 

@@ -3,16 +3,22 @@ package io.defradb.streams.events;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.streams.guard.LossProcessor;
+import io.defradb.streams.guard.StoredValues;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.streams.StreamsBuilder;
-import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.kstream.Grouped;
-import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.KTable;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Named;
+import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +29,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Repeated and late events change nothing, because a row contains its {@code seq}. Deleted
  * documents stay as marked rows, so that an older update cannot restore them. A document returns
  * with a later create or snapshot, as when it enters the source's filter again. An event of another
- * feed is applied if it was written later, and restores a deleted document only if it contains the
- * document. Between hubs, the topic's order decides. Values omitted from a large event stay
- * unchanged.
+ * feed is applied if it was written later. Between hubs, the topic's order decides. Values omitted
+ * from a large event stay unchanged, and are marked. {@link TableProcessor} handles complete
+ * snapshots, new feeds and changed encodings.
  */
 public final class DocumentTable {
+  /** The name of the internal topic with the events by DocID. */
+  static final String BY_DOC_ID = "by-docid";
+
   private static final String SEQ = "seq";
   private static final String FEED = "feedId";
   private static final String MILLIS = "ts_ms";
@@ -38,27 +47,48 @@ public final class DocumentTable {
   private DocumentTable() {}
 
   /**
-   * Returns the rows by DocID.
+   * Returns the rows by DocID. Finish the topology with {@link #build}.
    *
    * @param events the source connector's topic of one collection
    * @param store name of the state store, keyed by DocID
    */
   public static KTable<String, JsonNode> of(StreamsBuilder builder, String events, String store) {
     Serde<JsonNode> json = JsonSerde.create();
-    KStream<String, JsonNode> byDocId =
-        builder.stream(events, Consumed.with(json, json))
-            // The explicit name keeps the generated names of later stores stable.
-            .processValues(EventHeadersProcessor::new, Named.as("left-out-values"))
-            .filter((key, value) -> value != null)
-            .selectKey((key, value) -> ChangeEvent.parse(value).docId());
-    return byDocId
-        .groupByKey(Grouped.with("by-docid", Serdes.String(), json))
+    StoredValues.addStore(builder, TableProcessor.NAME);
+    // The explicit names keep the generated names of later stores stable.
+    return LossProcessor.stream(builder, events, json)
+        .processValues(EventHeadersProcessor::new, Named.as("left-out-values"))
+        .processValues(NoticeProcessor::new, Named.as("notices"))
+        .filter((key, value) -> value != null)
+        .selectKey(
+            (key, value) -> value.has(Notice.KEY) ? Notice.KEY : ChangeEvent.parse(value).docId())
+        .repartition(
+            Repartitioned.with(Serdes.String(), json)
+                .withName(BY_DOC_ID)
+                .withStreamPartitioner((topic, key, value, count) -> partitions(key, count)))
+        .processValues(
+            () -> new TableProcessor(events, store),
+            Named.as(TableProcessor.NAME),
+            TableProcessor.NAME)
+        .groupByKey(Grouped.with(Serdes.String(), json))
         .aggregate(
             () -> (JsonNode) JsonNodeFactory.instance.objectNode(),
             (docId, event, row) -> fold(event, row),
             Materialized.<String, JsonNode, KeyValueStore<Bytes, byte[]>>as(store)
                 .withKeySerde(Serdes.String())
                 .withValueSerde(json));
+  }
+
+  /** Builds a topology that has the table {@code store}, and lets the sweeps read that table. */
+  public static Topology build(StreamsBuilder builder, String store) {
+    return builder.build().connectProcessorAndStateStores(TableProcessor.NAME, store);
+  }
+
+  /** Sends a notice to all partitions, and an event to the usual partition of its key. */
+  private static Optional<Set<Integer>> partitions(String key, int count) {
+    return key.equals(Notice.KEY)
+        ? Optional.of(IntStream.range(0, count).boxed().collect(Collectors.toSet()))
+        : Optional.empty();
   }
 
   /** Returns the document of a row, {@code null} for a deleted one. */
@@ -76,12 +106,24 @@ public final class DocumentTable {
     return row.path(VERSION).asText();
   }
 
+  static TableRows.Row versionOf(String docId, JsonNode row) {
+    return new TableRows.Row(
+        docId,
+        row.path(FEED).asText(),
+        row.path(SEQ).asLong(),
+        row.path(MILLIS).asLong(),
+        row.has(DOCUMENT));
+  }
+
   /** Returns the newer of the row and the event. */
   private static JsonNode fold(JsonNode value, JsonNode row) {
     if (value.has(Erasures.HEADER) || isErased(row)) {
       return JsonNodeFactory.instance.objectNode().put(Erasures.HEADER, true);
     }
     ChangeEvent event = ChangeEvent.parse(value);
+    if (event.isDelete() && event.feedId().isEmpty()) { // The tombstone has no version.
+      return row.has(DOCUMENT) ? row.<ObjectNode>deepCopy().without(DOCUMENT) : row;
+    }
     boolean isOfOtherHub =
         value.has(EventHeadersProcessor.GROUP) && !row.path(FEED).asText().equals(event.feedId());
     if (!row.isEmpty() && !isOfOtherHub && !isNewer(event, row)) {
@@ -100,15 +142,16 @@ public final class DocumentTable {
     return newer;
   }
 
+  /** A snapshot is newer than all events that were made before it, so it repairs any row. */
   private static boolean isNewer(ChangeEvent event, JsonNode row) {
     boolean isRead = event.op().equals("r");
+    long millis = row.path(MILLIS).asLong();
+    if (!row.path(FEED).asText().equals(event.feedId())) {
+      return event.millis() >= millis;
+    }
     boolean isPossible =
         row.has(DOCUMENT) || row.has(MAY_RETURN) || isRead || event.op().equals("c");
-    boolean isLater = event.millis() >= row.path(MILLIS).asLong();
-    if (!row.path(FEED).asText().equals(event.feedId())) {
-      return isPossible && isLater;
-    }
-    long seq = row.path(SEQ).asLong();
-    return isPossible && (event.seq() > seq || (event.seq() == seq && isRead && isLater));
+    return isPossible
+        && (event.seq() >= row.path(SEQ).asLong() || (isRead && event.millis() > millis));
   }
 }

@@ -3,6 +3,7 @@ package io.defradb.streams.events;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.consumer.SnapshotMarker;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,9 @@ final class EventHeadersProcessor
   /** The header and member of events whose topic can have the feeds of several hubs. */
   static final String GROUP = "defradb.group";
 
+  /** The header and member of events whose feed does not end the other feeds of its topic. */
+  private static final String PARTIAL = "defradb.partial";
+
   /** The header and member with the position as of which a snapshot has read a document. */
   static final String AS_OF = "defradb.asOf";
 
@@ -42,10 +46,15 @@ final class EventHeadersProcessor
     }
     ObjectNode copy = JsonNodeFactory.instance.objectNode();
     copy.setAll(event);
-    for (String name : List.of(CLAIM, GROUP, AS_OF)) {
+    for (String name : List.of(CLAIM, GROUP, PARTIAL, AS_OF)) {
       header(record, name).ifPresent(text -> copy.put(name, text));
     }
     context().forward(record.withValue(copy));
+  }
+
+  /** Returns whether other feeds stay valid beside that of an event, as those of hubs do. */
+  static boolean isPartial(JsonNode event) {
+    return event.has(GROUP) || event.has(PARTIAL);
   }
 
   private static Optional<String> header(FixedKeyRecord<?, ?> record, String name) {
@@ -53,29 +62,29 @@ final class EventHeadersProcessor
         .map(it -> it.value() == null ? "" : new String(it.value(), StandardCharsets.UTF_8));
   }
 
-  /** Returns null for a tombstone that does not name its feed, such as a snapshot's marker. */
+  /** Returns null for the marker of a snapshot. Released sources name no feed in a tombstone. */
   private static @Nullable JsonNode deletion(FixedKeyRecord<JsonNode, JsonNode> record) {
-    Optional<String> feed = header(record, "defradb.feedId");
-    if (feed.isEmpty() || record.key() == null) {
+    if (SnapshotMarker.of(record.headers(), record.timestamp()) != null) {
       return null;
     }
-    ObjectNode event =
-        JsonNodeFactory.instance.objectNode().put("op", "d").put("ts_ms", record.timestamp());
-    event
-        .putObject("source")
-        .put("docID", ChangeEvent.docId(record.key()))
-        .put("feedId", feed.get())
-        .put("seq", header(record, "defradb.seq").orElse("0"));
-    return event;
+    return ChangeEvent.delete(
+        keyDocId(record),
+        header(record, "defradb.feedId").orElse(""),
+        Long.parseLong(header(record, "defradb.seq").orElse("0")),
+        record.timestamp());
   }
 
-  /** Returns null for a tombstone whose key is not the DocID. */
-  private static @Nullable JsonNode erasure(FixedKeyRecord<JsonNode, JsonNode> record) {
-    String keyed = record.key() == null ? "" : ChangeEvent.docId(record.key());
-    String docId = record.value() == null ? keyed : ChangeEvent.parse(record.value()).docId();
-    ObjectNode event =
-        JsonNodeFactory.instance.objectNode().put("op", "d").put(Erasures.HEADER, true);
-    event.putObject("source").put("docID", docId).put("seq", 0);
-    return docId.isEmpty() ? null : event;
+  private static JsonNode erasure(FixedKeyRecord<JsonNode, JsonNode> record) {
+    String docId =
+        record.value() == null ? keyDocId(record) : ChangeEvent.parse(record.value()).docId();
+    return ChangeEvent.delete(docId, "", 0, 0).put(Erasures.HEADER, true);
+  }
+
+  private static String keyDocId(FixedKeyRecord<JsonNode, JsonNode> record) {
+    String docId = record.key() == null ? "" : ChangeEvent.docId(record.key());
+    if (docId.isEmpty()) {
+      throw new IllegalArgumentException("the key of a tombstone has no field docID");
+    }
+    return docId;
   }
 }

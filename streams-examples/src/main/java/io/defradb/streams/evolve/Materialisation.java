@@ -3,6 +3,7 @@ package io.defradb.streams.evolve;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.streams.events.ChangeEvent;
 import io.defradb.streams.events.DocumentTable;
 import io.defradb.streams.events.JsonSerde;
 import java.util.HashSet;
@@ -33,14 +34,14 @@ public final class Materialisation {
    * @param rows receives the rows by DocID, null for a deleted document; should be compacted
    */
   public static Topology topology(String events, String rows, List<Column> columns) {
-    Set<String> known = new HashSet<>();
+    Set<String> known = new HashSet<>(Set.of(ChangeEvent.OMITTED));
     columns.forEach(column -> known.addAll(column.names()));
     var builder = new StreamsBuilder();
     DocumentTable.of(builder, events, STORE)
         .toStream()
         .mapValues(row -> row(row, columns, known))
         .to(rows, Produced.with(Serdes.String(), JsonSerde.create()));
-    return builder.build();
+    return DocumentTable.build(builder, STORE);
   }
 
   private static @Nullable JsonNode row(JsonNode from, List<Column> columns, Set<String> known) {
@@ -70,6 +71,9 @@ public final class Materialisation {
               }
             });
     row.put("_version", DocumentTable.version(from));
+    if (document.has(ChangeEvent.OMITTED)) {
+      row.set(ChangeEvent.OMITTED, document.get(ChangeEvent.OMITTED));
+    }
     if (!more.isEmpty()) {
       row.set("_more", more);
     }

@@ -1,6 +1,6 @@
 package io.defradb.streams.evolve;
 
-import io.defradb.streams.run.ExampleCommand;
+import io.defradb.streams.run.TableExampleCommand;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.streams.Topology;
@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
       "Write rows with fixed columns from documents of every version of their collection.",
       "Added fields are null in older rows; renamed ones are read by their older names."
     })
-public final class MaterialisationCommand extends ExampleCommand {
+public final class MaterialisationCommand extends TableExampleCommand {
   @Option(
       names = "--topic",
       required = true,

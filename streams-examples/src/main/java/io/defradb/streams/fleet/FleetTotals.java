@@ -7,6 +7,8 @@ import io.defradb.streams.events.DocumentTable;
 import io.defradb.streams.events.JsonSerde;
 import java.math.BigDecimal;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.utils.Bytes;
@@ -18,6 +20,8 @@ import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds the example Kafka Streams topology that groups a collection's documents by a field, and
@@ -27,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class FleetTotals {
   static final String STORE = "fleet-totals";
 
+  private static final Logger LOG = LoggerFactory.getLogger(FleetTotals.class);
   private static final String DOCUMENTS = "fleet-documents";
 
   private FleetTotals() {}
@@ -42,12 +47,13 @@ public final class FleetTotals {
   public static Topology topology(
       String events, String totals, String group, List<String> counters) {
     Serde<JsonNode> json = JsonSerde.create();
+    Set<String> reported = ConcurrentHashMap.newKeySet();
     var builder = new StreamsBuilder();
     DocumentTable.of(builder, events, DOCUMENTS)
         .mapValues(DocumentTable::document)
         .groupBy(
             (docId, document) ->
-                KeyValue.pair(group(document.path(group)), amounts(document, counters)),
+                KeyValue.pair(group(document.path(group)), amounts(document, counters, reported)),
             Grouped.with("by-group", Serdes.String(), json))
         .aggregate(
             () -> (JsonNode) JsonNodeFactory.instance.objectNode(),
@@ -58,18 +64,22 @@ public final class FleetTotals {
                 .withValueSerde(json))
         .toStream()
         .to(totals, Produced.with(Serdes.String(), json));
-    return builder.build();
+    return DocumentTable.build(builder, DOCUMENTS);
   }
 
   private static String group(JsonNode value) {
     return value.isMissingNode() ? "null" : JsonSerde.text(value);
   }
 
-  private static JsonNode amounts(JsonNode document, List<String> counters) {
+  /** Returns the summands of a document. {@code reported} has the fields that it has warned of. */
+  private static JsonNode amounts(JsonNode document, List<String> counters, Set<String> reported) {
     ObjectNode amounts = JsonNodeFactory.instance.objectNode();
     amounts.put("documents", 1);
     for (String counter : counters) {
       JsonNode value = document.path(counter);
+      if (document.hasNonNull(counter) && !value.isNumber() && reported.add(counter)) {
+        LOG.warn("The field {} has values that are not numbers, and they count as 0", counter);
+      }
       amounts.put(counter, value.isNumber() ? value.decimalValue() : BigDecimal.ZERO);
     }
     return amounts;

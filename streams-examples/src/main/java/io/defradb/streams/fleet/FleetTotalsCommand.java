@@ -2,7 +2,7 @@ package io.defradb.streams.fleet;
 
 import io.defradb.streams.query.QueryServerOptions;
 import io.defradb.streams.query.QueryableTable;
-import io.defradb.streams.run.ExampleCommand;
+import io.defradb.streams.run.TableExampleCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
       "The sums stay exact if an instance is killed.",
       "With --port: GET /totals/<group>, /totals?from=&to=&limit=, /count."
     })
-public final class FleetTotalsCommand extends ExampleCommand {
+public final class FleetTotalsCommand extends TableExampleCommand {
   @Mixin private final QueryServerOptions asking = new QueryServerOptions(0);
 
   @Option(

@@ -3,7 +3,7 @@ package io.defradb.streams.latest;
 import io.defradb.streams.events.DocumentTable;
 import io.defradb.streams.query.QueryServerOptions;
 import io.defradb.streams.query.QueryableTable;
-import io.defradb.streams.run.ExampleCommand;
+import io.defradb.streams.run.TableExampleCommand;
 import java.util.List;
 import java.util.Properties;
 import org.apache.kafka.streams.Topology;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
       "GET /documents/<docID>, /documents?from=&to=&limit=, /count.",
       "Every instance with the same application ID can serve queries for all."
     })
-public final class LatestStateCommand extends ExampleCommand {
+public final class LatestStateCommand extends TableExampleCommand {
   @Mixin private final QueryServerOptions asking = new QueryServerOptions(7070);
 
   @Option(

@@ -1,5 +1,6 @@
 package io.defradb.streams.run;
 
+import io.defradb.streams.guard.DeadLetterHandler;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.errors.LogAndContinueExceptionHandler;
-import org.apache.kafka.streams.errors.LogAndContinueProcessingExceptionHandler;
 import picocli.CommandLine.Option;
 
 /**
@@ -53,6 +53,9 @@ public final class Connection {
               + " ends the program.")
   String deadLetters = "";
 
+  @Option(names = "--accept-loss", description = "Continue past records that the topic has lost.")
+  boolean acceptsLoss;
+
   @Option(
       names = "--replication",
       paramLabel = "N",
@@ -90,8 +93,7 @@ public final class Connection {
           StreamsConfig.DESERIALIZATION_EXCEPTION_HANDLER_CLASS_CONFIG,
           LogAndContinueExceptionHandler.class);
       settings.put(
-          StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG,
-          LogAndContinueProcessingExceptionHandler.class);
+          StreamsConfig.PROCESSING_EXCEPTION_HANDLER_CLASS_CONFIG, DeadLetterHandler.class);
     }
     settings.putAll(more);
     return settings;

@@ -1,8 +1,11 @@
 package io.defradb.streams.run;
 
+import io.defradb.connect.consumer.Broker;
+import io.defradb.streams.guard.Safeguards;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +38,24 @@ public abstract class ExampleCommand implements Callable<Integer> {
 
   @Override
   public final Integer call() throws Exception {
-    return run(topology(), settings());
+    Properties settings = settings();
+    String id = settings.getProperty(StreamsConfig.APPLICATION_ID_CONFIG);
+    try (var broker = new Broker(new StreamsConfig(settings).getAdminConfigs(id + "-safeguards"))) {
+      settings.put(
+          Safeguards.SETTING,
+          new Safeguards(
+              broker::endsOf,
+              topic -> broker.committed(id, topic),
+              connection.acceptsLoss,
+              !connection.deadLetters.isEmpty(),
+              rows()));
+      return run(topology(), settings);
+    }
+  }
+
+  /** Returns the operator's decisions about the rows of the example's table. */
+  Safeguards.Rows rows() {
+    return Safeguards.Rows.DEFAULT;
   }
 
   final Properties settings() {

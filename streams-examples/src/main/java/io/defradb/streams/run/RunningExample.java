@@ -3,9 +3,11 @@ package io.defradb.streams.run;
 import java.time.Duration;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
+import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.Topology;
 import org.apache.kafka.streams.errors.StreamsUncaughtExceptionHandler.StreamThreadExceptionResponse;
+import org.apache.kafka.streams.errors.TopologyException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +36,7 @@ public final class RunningExample {
     var stopped = new CountDownLatch(1);
     streams.setUncaughtExceptionHandler(
         failure -> {
-          LOG.error("It ends: {}", failure.getMessage(), failure);
+          LOG.error("It ends: {}", explain(failure), failure);
           return StreamThreadExceptionResponse.SHUTDOWN_CLIENT;
         });
     streams.setStateListener(
@@ -60,6 +62,29 @@ public final class RunningExample {
     }
     stopped.await();
     return 0;
+  }
+
+  /** Returns the reason and the remedy of a failure, which Kafka Streams has wrapped. */
+  private static String explain(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      String message = String.valueOf(cause.getMessage());
+      if (cause instanceof IllegalStateException) {
+        return message;
+      }
+      if (cause instanceof IllegalArgumentException || cause instanceof SerializationException) {
+        return message
+            + ". To get past a wrong record, run with --dead-letters TOPIC until the program has"
+            + " caught up. Then restart it without that option, and have the source send a new"
+            + " snapshot";
+      }
+      if (cause instanceof TopologyException || message.contains("has invalid partitions")) {
+        return "The state is for another number of partitions than the topic has. Give the source"
+            + " another topic.prefix and delete its offsets, and run the example on the new topic."
+            + " Kafka Streams says: "
+            + message;
+      }
+    }
+    return String.valueOf(failure.getMessage());
   }
 
   private static void close(AutoCloseable beside) {

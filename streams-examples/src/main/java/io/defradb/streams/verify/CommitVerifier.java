@@ -3,12 +3,12 @@ package io.defradb.streams.verify;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.dag.CommitCheck;
 import io.defradb.streams.events.JsonSerde;
+import io.defradb.streams.guard.LossProcessor;
 import java.time.Duration;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.Topology;
-import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.Stores;
 
@@ -35,7 +35,7 @@ public final class CommitVerifier {
           Stores.keyValueStoreBuilder(
               Stores.persistentKeyValueStore(store), Serdes.String(), json));
     }
-    builder.stream(commits, Consumed.with(json, json))
+    LossProcessor.stream(builder, commits, json)
         .process(
             () -> new CommitHistoryVerifier(check, wait),
             CommitHistoryVerifier.SEEN,

@@ -50,7 +50,30 @@ class LatestStateTest {
     send("a", event("d", 3, "{'n':1}"));
     send("a", event("u", 2, "{'n':7}"));
     send("a", event("u", 5, "{'n':8}"));
-    send("a", event("another feed", "u", 9, 9, "v1", "{'n':9}"));
+    assertThat(pipe.table("table")).containsEntry("a", null);
+  }
+
+  /** Compaction can remove the snapshot with which a restored node has sent the document again. */
+  @Test
+  void givenADeletedDocument_whenALaterFeedUpdatesIt_thenItReturns() {
+    send("a", event("d", 3, "{'n':1}"));
+    send("a", event("another feed", "u", 2, 9, "v1", "{'n':9}"));
+    assertThat(pipe.table("table")).containsEntry("a", json("{'n':9}"));
+  }
+
+  @Test
+  void givenWrongRows_whenAnIncrementalSnapshotSendsTheirDocuments_thenTheyAreRepaired() {
+    send("a", event("f", "c", 5, 9, "v1", "{'n':0}"));
+    send("b", event("f", "c", 900, 1, "v1", "{'n':0}"));
+    send("a", event("f", "r", 5, 2, "v1", "{'n':1}"));
+    send("b", event("f", "r", 5, 2, "v1", "{'n':1}"));
+    assertThat(pipe.table("table").values()).containsExactly(json("{'n':1}"), json("{'n':1}"));
+  }
+
+  @Test
+  void givenATombstoneOfAReleasedSource_whenItsEventIsCompacted_thenTheDocumentIsDeleted() {
+    send("a", event("c", 1, "{'n':1}"));
+    send("a", null);
     assertThat(pipe.table("table")).containsEntry("a", null);
   }
 
@@ -102,13 +125,15 @@ class LatestStateTest {
 
   /** Null would mean that the document does not have the value. */
   @Test
-  void givenAnEventThatLacksItsGreatestValue_whenFolded_thenThatStaysAsItWas() {
+  void givenAnEventThatLacksItsGreatestValue_whenFolded_thenThatStaysAndIsMarked() {
     send("a", event("c", 1, "{'n':1,'photo':'p','note':'x'}"));
     JsonNode event = event("u", 2, "{'n':2,'photo':null,'note':null}");
     pipe.send("events", key("a"), event, "after.photo,before.photo");
-    assertThat(pipe.table("table")).containsEntry("a", json("{'n':2,'photo':'p','note':null}"));
+    assertThat(pipe.table("table"))
+        .containsEntry("a", json("{'n':2,'photo':'p','note':null,'__omitted':['photo']}"));
     pipe.send("events", key("b"), withSchema(event), "after.photo");
-    assertThat(pipe.table("table")).containsEntry("b", json("{'n':2,'photo':null,'note':null}"));
+    assertThat(pipe.table("table"))
+        .containsEntry("b", json("{'n':2,'photo':null,'note':null,'__omitted':['photo']}"));
   }
 
   @Test

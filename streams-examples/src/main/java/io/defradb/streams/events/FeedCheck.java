@@ -1,0 +1,113 @@
+package io.defradb.streams.events;
+
+import io.defradb.streams.events.TableRows.Row;
+import io.defradb.streams.guard.Safeguards;
+import io.defradb.streams.guard.StoredValues;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stops the application when its topic continues with another feed, until the operator has decided
+ * about the former rows. The new node may never have had these documents, so rows are removed only
+ * for a feed that the operator has named.
+ */
+final class FeedCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(FeedCheck.class);
+  private static final String KEY = "feed";
+
+  private final Safeguards.Rows decisions;
+  private final StoredValues values;
+  private final TableRows rows;
+  private State state;
+  private String nextPage = "";
+
+  /**
+   * The current feed of the table.
+   *
+   * @param feed empty = none yet
+   * @param since time of the event with which it became the current one
+   * @param leftAt time of the first later event of a partial feed, as after a restore; 0 = none
+   * @param replaced whether the rows of the feeds before it were removed
+   */
+  record State(String feed, long since, long leftAt, boolean replaced) {}
+
+  FeedCheck(Safeguards.Rows decisions, StoredValues values, TableRows rows) {
+    this.decisions = decisions;
+    this.values = values;
+    this.rows = rows;
+    this.state = values.get(KEY, State.class, new State("", 0, 0, false));
+  }
+
+  /** Notes an event, in any partition, of a feed that is not partial. Ignores an empty feed. */
+  void note(String feed, long millis) {
+    boolean isReturn = state.leftAt() > 0 && millis > state.leftAt();
+    if (feed.isEmpty() || millis < state.since() || (feed.equals(state.feed()) && !isReturn)) {
+      return;
+    }
+    var next = new State(feed, millis, 0, false);
+    if (!decisions.keepsFormerFeeds() && !decisions.replacingFeeds().contains(feed)) {
+      if (!state.feed().isEmpty()) {
+        throw new IllegalStateException(question(feed));
+      }
+      // The state of an earlier release names no feed. DocIDs are random, so a page is a sample.
+      if (rows.page("").rows().stream().anyMatch(row -> isFormer(row, next))) {
+        LOG.warn(question(feed));
+      }
+    }
+    store(next);
+    nextPage = "";
+  }
+
+  /** Returns false for an event of a feed that was replaced. Partitions are read in any order. */
+  boolean accepts(ChangeEvent event) {
+    if (state.feed().isEmpty() || event.feedId().equals(state.feed())) {
+      return true;
+    }
+    if (event.millis() >= state.since()) {
+      if (state.leftAt() == 0) {
+        store(new State(state.feed(), state.since(), event.millis(), state.replaced()));
+      }
+      return true;
+    }
+    if (!isReplacing() && !decisions.keepsFormerFeeds()) {
+      throw new IllegalStateException(question(state.feed()));
+    }
+    return !isReplacing();
+  }
+
+  /** Removes one page of the rows that the current feed replaces, if there are any. */
+  void removeReplacedRows() {
+    if (isReplacing() && !state.replaced()) {
+      TableRows.Page page = rows.page(nextPage);
+      page.rows().stream()
+          .filter(row -> isFormer(row, state))
+          .forEach(row -> rows.remove(row, state.feed(), 0, row.millis()));
+      nextPage = page.next();
+      if (nextPage.isEmpty()) {
+        store(new State(state.feed(), state.since(), state.leftAt(), true));
+      }
+    }
+  }
+
+  private boolean isReplacing() {
+    return decisions.replacingFeeds().contains(state.feed());
+  }
+
+  private static boolean isFormer(Row row, State current) {
+    return row.live() && !row.feed().equals(current.feed()) && row.millis() < current.since();
+  }
+
+  private void store(State next) {
+    state = next;
+    values.put(KEY, next);
+  }
+
+  private static String question(String feed) {
+    return ("The topic continues with the feed %s after events of another feed: the node was"
+            + " replaced, purged or copied back, or has crashed with its machine. No row was removed."
+            + " To keep the former rows, add --keep-former-feeds. To remove them, only if the node"
+            + " has every document that the table should have, add --replacing-feeds %1$s. Sources"
+            + " of several nodes need defradb.groups")
+        .formatted(feed);
+  }
+}
