@@ -171,7 +171,7 @@ record HttpApiFactory(
     endpoints.addAll(StoreEndpoints.all(control.store()));
     endpoints.addAll(new ErasureEndpoints(erasures).all());
     endpoints.addAll(TxEndpoints.all(sessions));
-    endpoints.addAll(ChangesEndpoints.all(feed(), graphqlParser, clock));
+    endpoints.addAll(ChangesEndpoints.all(feed(), database, graphqlParser, clock));
     endpoints.addAll(
         HubEndpoints.all(new FeedMarks(database, feedState::feedId, clock), database, replication));
     endpoints.addAll(IngestEndpoints.all(new Ingest(database, feedState::feedId, clock)));

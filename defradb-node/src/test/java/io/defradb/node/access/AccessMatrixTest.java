@@ -50,6 +50,7 @@ class AccessMatrixTest {
           "GET /changes/documents/{docID}",
           "GET /changes/info",
           "GET /changes/snapshot",
+          "POST /changes/lookup",
           "POST /ingest/client",
           "POST /tx",
           "POST /tx/concurrent",

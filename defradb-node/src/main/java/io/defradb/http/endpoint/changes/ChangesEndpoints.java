@@ -1,5 +1,6 @@
 package io.defradb.http.endpoint.changes;
 
+import io.defradb.db.Database;
 import io.defradb.db.feed.Feed;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.http.Endpoint;
@@ -13,11 +14,13 @@ import java.util.List;
 public final class ChangesEndpoints {
   private ChangesEndpoints() {}
 
-  public static List<Endpoint> all(Feed feed, GraphqlParser graphqlParser, InstantSource clock) {
+  public static List<Endpoint> all(
+      Feed feed, Database database, GraphqlParser graphqlParser, InstantSource clock) {
     return List.of(
         new ReadChangesEndpoint(feed, graphqlParser, clock),
         new SnapshotEndpoint(feed, graphqlParser),
         new DocumentHistoryEndpoint(feed),
+        new LookupEndpoint(feed, database),
         new FeedInfoEndpoint(feed),
         new ListConsumersEndpoint(feed),
         new PutConsumerEndpoint(feed),

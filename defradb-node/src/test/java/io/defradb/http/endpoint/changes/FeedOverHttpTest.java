@@ -69,7 +69,9 @@ class FeedOverHttpTest {
     var feed = new Feed(node.database(), node.feedState(), node.events(), InstantSource.system());
     var ingest = new Ingest(node.database(), node.feedState()::feedId, InstantSource.system());
     List<Endpoint> endpoints =
-        new ArrayList<>(ChangesEndpoints.all(feed, new GraphqlParser(), InstantSource.system()));
+        new ArrayList<>(
+            ChangesEndpoints.all(
+                feed, node.database(), new GraphqlParser(), InstantSource.system()));
     endpoints.addAll(IngestEndpoints.all(ingest));
     server =
         new HttpServer(
