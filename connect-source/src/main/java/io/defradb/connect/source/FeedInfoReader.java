@@ -5,6 +5,7 @@ import io.defradb.client.DefraClient;
 import io.defradb.connect.source.settings.SourceSettings;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -21,13 +22,17 @@ final class FeedInfoReader {
   }
 
   ResumePlan.Feed read(DefraClient client) throws InterruptedException {
+    return read(client, settings.collections());
+  }
+
+  ResumePlan.Feed read(DefraClient client, List<String> names) throws InterruptedException {
     JsonNode info =
         client.call(
             "GET",
             "/changes/info?connector="
                 + DefraClient.encode(settings.name())
                 + "&collections="
-                + DefraClient.encode(String.join(",", settings.collections())),
+                + DefraClient.encode(String.join(",", names)),
             null);
     Map<String, CollectionState> collections = new HashMap<>();
     for (Map.Entry<String, JsonNode> described : info.path("collections").properties()) {

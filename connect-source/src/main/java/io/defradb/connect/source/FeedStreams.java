@@ -7,6 +7,7 @@ import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
 import io.defradb.connect.source.snapshot.IncrementalSnapshots;
+import io.defradb.connect.source.snapshot.ResentDocuments;
 import io.defradb.connect.source.stream.Backoff;
 import io.defradb.connect.source.stream.PageArrivalSignal;
 import io.defradb.connect.source.stream.ShardStream;
@@ -31,6 +32,7 @@ final class FeedStreams implements AutoCloseable {
   private final SourceSettings settings;
   private final Factory factory;
   private final IncrementalSnapshots incremental;
+  private final ResentDocuments resent;
   private final Heartbeats heartbeats;
   private final SourceMetrics metrics;
   private final KafkaTransactions transactions;
@@ -56,18 +58,21 @@ final class FeedStreams implements AutoCloseable {
       List<SourcePartition> sourcePartitions,
       Factory factory,
       IncrementalSnapshots incremental,
+      ResentDocuments resent,
       Heartbeats heartbeats,
       SourceMetrics metrics,
       KafkaTransactions transactions) {
     this.settings = settings;
     this.factory = factory;
     this.incremental = incremental;
+    this.resent = resent;
     this.heartbeats = heartbeats;
     this.metrics = metrics;
     this.transactions = transactions;
     this.incrementalBackoff = new Backoff("an incremental snapshot", settings.limits());
     this.signalProcessor =
-        new SignalProcessor(settings, shards, sourcePartitions, incremental, this::noteIncremental);
+        new SignalProcessor(
+            settings, shards, sourcePartitions, incremental, this::noteIncremental, resent);
   }
 
   /** Adds a partition, which is streamed from the next {@link #open} on. */
@@ -155,7 +160,8 @@ final class FeedStreams implements AutoCloseable {
   /** Returns the next records, and waits at most {@code wait} for the feed. */
   List<SourceRecord> poll(Duration wait) throws InterruptedException {
     List<SourceRecord> records = new ArrayList<>();
-    streams.forEach(stream -> stream.setFrequentProgress(incremental.isUnderWay()));
+    boolean isAwaited = incremental.isUnderWay() || resent.isUnderWay();
+    streams.forEach(stream -> stream.setFrequentProgress(isAwaited));
     long arrived = pageArrivalSignal.count();
     try {
       takeArrived(records);
@@ -170,6 +176,7 @@ final class FeedStreams implements AutoCloseable {
       }
     }
     incremental.observe(records);
+    resent.observe(records);
     pollIncremental(records);
     List<SourceRecord> heartbeatRecords =
         new ArrayList<>(); // also for quiet collections beside busy ones
@@ -179,7 +186,7 @@ final class FeedStreams implements AutoCloseable {
     return records;
   }
 
-  /** Adds records of incremental snapshots. A failure pauses only these. */
+  /** Adds records of incremental snapshots and of named documents. A failure pauses only these. */
   private void pollIncremental(List<SourceRecord> records) throws InterruptedException {
     if (incrementalAgainAt - System.nanoTime() > 0) {
       return;
@@ -187,6 +194,11 @@ final class FeedStreams implements AutoCloseable {
     try {
       for (ShardStream stream : streams) {
         List<SourceRecord> again = incremental.poll(stream.offsets(), this::noteIncremental);
+        transactions.endBatch(again);
+        records.addAll(again);
+      }
+      if (!resent.isIdle()) {
+        List<SourceRecord> again = resent.poll(streamed());
         transactions.endBatch(again);
         records.addAll(again);
       }
@@ -223,6 +235,7 @@ final class FeedStreams implements AutoCloseable {
   private void closeStreams() {
     streams.forEach(ShardStream::close);
     streams.clear();
+    resent.readAgain();
     metrics.queue().forget();
   }
 

@@ -7,6 +7,7 @@ import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
 import io.defradb.connect.source.signal.Signal;
 import io.defradb.connect.source.signal.SignalReader;
 import io.defradb.connect.source.snapshot.IncrementalSnapshots;
+import io.defradb.connect.source.snapshot.ResentDocuments;
 import java.util.List;
 import java.util.regex.PatternSyntaxException;
 import org.slf4j.Logger;
@@ -22,6 +23,7 @@ final class SignalProcessor implements AutoCloseable {
   private final SignalReader reader;
   private final IncrementalSnapshots snapshots;
   private final IncrementalSnapshots.Progress progress;
+  private final ResentDocuments resent;
   private final List<SourcePartition> sourcePartitions;
   private final boolean areCommits;
 
@@ -30,11 +32,13 @@ final class SignalProcessor implements AutoCloseable {
       List<Integer> shards,
       List<SourcePartition> sourcePartitions,
       IncrementalSnapshots snapshots,
-      IncrementalSnapshots.Progress progress) {
+      IncrementalSnapshots.Progress progress,
+      ResentDocuments resent) {
     this.reader = new SignalReader(settings.signals(), settings.readerName(shards));
     this.sourcePartitions = sourcePartitions;
     this.snapshots = snapshots;
     this.progress = progress;
+    this.resent = resent;
     this.areCommits = settings.format() == OutputFormat.COMMIT;
   }
 
@@ -43,7 +47,7 @@ final class SignalProcessor implements AutoCloseable {
       LOG.info("Signal {}: {} of {}", signal.id(), signal.type(), signal.collections());
       process(signal);
     }
-    if (snapshots.isIdle()) {
+    if (snapshots.isIdle() && resent.isIdle()) {
       reader.acknowledge();
     }
   }
@@ -66,6 +70,13 @@ final class SignalProcessor implements AutoCloseable {
               signal.id());
         } else {
           snapshots.begin(signal.id(), meant, signal.conditions(), progress);
+        }
+      }
+      case RESEND_DOCUMENTS -> {
+        if (areCommits || signal.documents().docIds().isEmpty()) {
+          LOG.warn("Ignoring signal {}: it needs document-ids, and no output of commits", signal);
+        } else {
+          resent.add(signal.id(), meant, signal.documents());
         }
       }
       case STOP_SNAPSHOT -> snapshots.stop(meant, progress);

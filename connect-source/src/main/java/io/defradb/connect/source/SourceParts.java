@@ -15,6 +15,7 @@ import io.defradb.connect.source.record.ValueLosses;
 import io.defradb.connect.source.record.VersionSchemas;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.snapshot.IncrementalSnapshots;
+import io.defradb.connect.source.snapshot.ResentDocuments;
 import io.defradb.connect.source.snapshot.SnapshotProgress;
 import io.defradb.connect.source.stream.AuxiliaryEvents;
 import io.defradb.connect.source.stream.ShardStream;
@@ -136,6 +137,7 @@ final class SourceParts implements AutoCloseable {
             sourcePartitions,
             shardStreams,
             incremental,
+            new ResentDocuments(settings, () -> client, mapper, rows),
             heartbeats,
             metrics,
             transactions);

@@ -39,6 +39,12 @@ public record DerivedFeeds(SortedMap<String, Integer> generations) {
     return IntStream.rangeClosed(0, generation(feedId)).mapToObj(n -> id(feedId, n)).toList();
   }
 
+  /** Returns the node's ID of a feed that was published under this ID. */
+  public static String nodeFeedId(String publishedId) {
+    Matcher parts = ID.matcher(publishedId);
+    return parts.matches() ? parts.group(1) : publishedId;
+  }
+
   private static String id(String feedId, int generation) {
     return generation == 0 ? feedId : feedId + "-" + generation;
   }

@@ -1,11 +1,9 @@
 package io.defradb.connect.source.offset;
 
 import io.defradb.connect.source.offset.SnapshotParts.Part;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,14 +23,9 @@ public record FormerShard(long shard, long shards, List<Part> parts) {
    * Returns the part with a document; {@code null} if it belongs to another shard or was not sent.
    */
   @Nullable Part partOf(String docId) {
-    return contains(docId) ? SnapshotParts.partOf(parts, docId) : null;
-  }
-
-  /** Returns whether a document belongs to this shard. The node uses the same rule. */
-  private boolean contains(String docId) {
-    var crc = new CRC32();
-    crc.update(docId.getBytes(StandardCharsets.US_ASCII));
-    return crc.getValue() % shards == shard;
+    return SourcePartition.shardOf(docId, shards) == shard
+        ? SnapshotParts.partOf(parts, docId)
+        : null;
   }
 
   /**

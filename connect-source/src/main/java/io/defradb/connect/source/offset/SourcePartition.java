@@ -1,8 +1,10 @@
 package io.defradb.connect.source.offset;
 
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.CRC32;
 
 /**
  * A Kafka Connect source partition, the unit for which an offset is stored: one hash shard of the
@@ -33,6 +35,18 @@ public record SourcePartition(
         && group.equals(other.group)
         && collection.equals(other.collection)
         && (shard - other.shard) % gcd(shards, other.shards) == 0;
+  }
+
+  /** Returns whether a document of the collection belongs to this shard. */
+  public boolean contains(String docId) {
+    return shardOf(docId, shards) == shard;
+  }
+
+  /** Returns the shard of a document. The node uses the same rule. */
+  static long shardOf(String docId, long shards) {
+    var crc = new CRC32();
+    crc.update(docId.getBytes(StandardCharsets.US_ASCII));
+    return crc.getValue() % shards;
   }
 
   static long gcd(long a, long b) {

@@ -44,6 +44,7 @@ public final class Omissions {
   private final String ofAllValues;
   private final String ofAllDocuments;
   private final String ofAllErasures;
+  private final String changingTransform;
   private final boolean mayMixTopics;
   private final boolean dropsMarkers;
 
@@ -61,6 +62,8 @@ public final class Omissions {
                 given,
                 (type, key) ->
                     !LOSSLESS_TRANSFORMS.contains(type) || deleteMode(given, key).equals("drop")));
+    this.changingTransform =
+        firstTransform(given, (type, key) -> !LOSSLESS_TRANSFORMS.contains(type));
     this.dropsMarkers =
         !firstTransform(
                 given, (type, key) -> MODES_WITHOUT_MARKERS.contains(deleteMode(given, key)))
@@ -112,6 +115,11 @@ public final class Omissions {
    */
   public String ofErasures(String collection) {
     return format.keys().of(collection).isEmpty() ? ofAllErasures : KeyColumns.KEY;
+  }
+
+  /** Returns the setting of a transform that may change values; empty if there is none. */
+  public String changingTransform() {
+    return changingTransform;
   }
 
   /** Returns whether a transform may spread a collection over topics, or join it with others. */

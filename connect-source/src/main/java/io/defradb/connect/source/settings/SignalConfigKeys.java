@@ -40,7 +40,7 @@ final class SignalConfigKeys {
         AllowedValues.of("kafka", "file", "jmx"),
         Importance.MEDIUM,
         "Channels for signals: execute-snapshot, stop-snapshot, pause-snapshot,"
-            + " resume-snapshot, log. Empty: none.",
+            + " resume-snapshot, resend-documents, log. Empty: none.",
         GROUP,
         1,
         Width.MEDIUM,

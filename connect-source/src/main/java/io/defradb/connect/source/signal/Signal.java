@@ -19,13 +19,15 @@ import org.slf4j.LoggerFactory;
  * @param collections collections that it concerns; empty = all
  * @param message text of a log signal
  * @param conditions filters by collection, of which a document of the snapshot must match one
+ * @param documents documents to send again
  */
 public record Signal(
     String id,
     Type type,
     List<String> collections,
     String message,
-    Map<String, List<JsonNode>> conditions) {
+    Map<String, List<JsonNode>> conditions,
+    NamedDocuments documents) {
   private static final Logger LOG = LoggerFactory.getLogger(Signal.class);
 
   /** The supported signals, with their names. */
@@ -34,7 +36,8 @@ public record Signal(
     STOP_SNAPSHOT("stop-snapshot"),
     PAUSE_SNAPSHOT("pause-snapshot"),
     RESUME_SNAPSHOT("resume-snapshot"),
-    LOG("log");
+    LOG("log"),
+    RESEND_DOCUMENTS(NamedDocuments.SIGNAL_TYPE);
 
     private final String word;
 
@@ -45,6 +48,16 @@ public record Signal(
 
   public Signal {
     collections = List.copyOf(collections);
+  }
+
+  /** Creates a signal that names no documents. */
+  public Signal(
+      String id,
+      Type type,
+      List<String> collections,
+      String message,
+      Map<String, List<JsonNode>> conditions) {
+    this(id, type, collections, message, conditions, NamedDocuments.NONE);
   }
 
   /** Creates a signal without conditions. */
@@ -87,7 +100,8 @@ public record Signal(
                 type,
                 collections,
                 data.path("message").asText(),
-                conditions));
+                conditions,
+                NamedDocuments.parse(data)));
       }
     }
     LOG.warn("Ignoring a signal of unknown type: {}", text);

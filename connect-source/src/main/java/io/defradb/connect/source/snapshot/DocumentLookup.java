@@ -1,0 +1,123 @@
+package io.defradb.connect.source.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.client.Change;
+import io.defradb.client.DefraClient;
+import io.defradb.client.ImageReader;
+import io.defradb.client.NodeRefusal;
+import io.defradb.client.SnapshotQuery;
+import io.defradb.client.SnapshotStream;
+import io.defradb.connect.source.settings.ChangeFilter;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import org.apache.kafka.connect.data.Struct;
+import org.jspecify.annotations.Nullable;
+
+/** Asks a node about single documents of a collection. */
+public final class DocumentLookup {
+  /** The number of documents that one request may name. */
+  public static final int DOCUMENTS_MAX = 1_000;
+
+  private static final String DOC_ID_PREFIX = "bae-";
+
+  private final DefraClient client;
+  private final String collection;
+  private final ChangeFilter filter;
+
+  /** The states of a document, ordered from the best known to the least known. */
+  public enum State {
+    ERASED,
+    PRESENT,
+    DELETED,
+    EVICTED,
+    /** The node has no trace of the document, but may have evicted or lost it. */
+    UNKNOWN,
+    /** The node has no such document for this identity, and has not evicted or lost any. */
+    ABSENT
+  }
+
+  /**
+   * The state of a document.
+   *
+   * @param heads its latest commits; empty if the node does not know them
+   * @param seq its latest entry in the feed; 0 if the node does not know it
+   * @param asOf the position of the feed at which the node was asked
+   */
+  public record Found(
+      String docId, State state, List<String> heads, long seq, String feedId, long asOf) {}
+
+  /**
+   * A document as a snapshot shows it.
+   *
+   * @param document {@code null} if the node lacks it, or the filters exclude it
+   */
+  public record Read(@Nullable Change<Struct> document, String feedId, long asOf) {}
+
+  public DocumentLookup(DefraClient client, String collection, ChangeFilter filter) {
+    this.client = client;
+    this.collection = collection;
+    this.filter = filter;
+  }
+
+  /** Returns the states of at most {@link #DOCUMENTS_MAX} documents, in the order of their IDs. */
+  public List<Found> find(List<String> docIds) throws InterruptedException {
+    JsonNode response = request(docIds);
+    List<Found> found = new ArrayList<>();
+    for (JsonNode document : response.path("documents")) {
+      List<String> heads = new ArrayList<>();
+      document.path("heads").forEach(head -> heads.add(head.asText()));
+      found.add(
+          new Found(
+              docIds.get(found.size()),
+              State.valueOf(document.path("state").asText().toUpperCase(Locale.ROOT)),
+              heads,
+              document.path("seq").asLong(),
+              response.path("feedId").asText(),
+              response.path("seq").asLong()));
+    }
+    return found;
+  }
+
+  private JsonNode request(List<String> docIds) throws InterruptedException {
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("collection", collection);
+    docIds.forEach(body.putArray("docIDs")::add);
+    try {
+      return client.call(
+          "POST", "/changes/lookup", body.toString().getBytes(StandardCharsets.UTF_8));
+    } catch (NodeRefusal e) {
+      if (e.status() != 404) {
+        throw e;
+      }
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST, "the node cannot look up documents: upgrade it", e);
+    }
+  }
+
+  /** Reads a document that {@link #find} has reported as present. */
+  public Read read(String docId, ImageReader<Struct> images) throws InterruptedException {
+    String collectionId =
+        client.collection(collection).path("version").path("CollectionID").asText();
+    var query =
+        new SnapshotQuery(
+            List.of(collection), 0, 1, collectionId, predecessor(docId), 1, filter.matching());
+    try (SnapshotStream<Struct> stream = client.snapshot(query, images)) {
+      Change<Struct> first = stream.next();
+      boolean isShown = first != null && first.docId().equals(docId) && filter.hasDocument(docId);
+      return new Read(isShown ? first : null, stream.feedId(), stream.seq());
+    }
+  }
+
+  /** Returns the DocID after which a snapshot begins with this one. */
+  private static String predecessor(String docId) {
+    UUID uuid = UUID.fromString(docId.substring(DOC_ID_PREFIX.length()));
+    long low = uuid.getLeastSignificantBits();
+    return DOC_ID_PREFIX + new UUID(uuid.getMostSignificantBits() - (low == 0 ? 1 : 0), low - 1);
+  }
+}
