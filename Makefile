@@ -31,10 +31,10 @@ dist: newer-jdk
 packages: newer-jdk
 	@tools/distribution/src/release/packages "$(jmods)" "$(requests)" "$(archives)"
 
-# The connectors, and the libraries with their sources and Javadoc. With Node.js, the adapter for RxDB, too.
+# The connectors, defradb-compare, and the libraries with their sources and Javadoc. With Node.js, the adapter for RxDB, too.
 libraries:
 	mvn -q -B -ntp -DskipTests -Dmaven.javadoc.skip=false -Dcyclonedx.skip=false \
-	  -pl connect-source,connect-sink,connect-iceberg,libraries/junit,libraries/spring-boot-starter -am package
+	  -pl connect-source,connect-sink,connect-iceberg,tools/compare,libraries/junit,libraries/spring-boot-starter -am package
 	@tools/distribution/src/release/libraries tools/distribution/target/packages
 	@tools/distribution/src/release/rxdb tools/distribution/target/packages
 

@@ -37,6 +37,7 @@
     <module>streams-examples</module>
     <module>streams-examples/lake</module>
     <module>streams-examples/iceberg</module>
+    <module>tools/compare</module>
     <module>tools/quickstart-app</module>
     <module>testing/benchmarks</module>
     <module>testing/system-tests/workers/kafka-3.9</module>

@@ -175,3 +175,24 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} has {{ $value | humanize }}B of free disk space"
+  # These rules need `defradb-compare --every`, scraped as the job "compare" (docs/lake.md).
+  - name: lake
+    rules:
+      - alert: LakeDiffers
+        expr: defradb_compare_rows{state=~"missing|stale|surplus"} > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The table of {{ $labels.collection }} has {{ $value }} {{ $labels.state }} rows: see defradb-compare"
+      - alert: LakeNotCompared
+        # The time of the last success is 0 until the first run has ended.
+        expr: time() - defradb_compare_last_success_timestamp_seconds > 2 * defradb_compare_interval_seconds
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has not completed a comparison for too long: see its output"
+      - alert: LakeComparisonDown
+        expr: up{job="compare"} == 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "defradb-compare at {{ $labels.instance }} does not respond"

@@ -119,6 +119,20 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Is built first, for the tests of a release's files. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-compare</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- For the tests of the public classes and of the libraries of a release. -->
       <groupId>io.defradb</groupId>
       <artifactId>defradb-junit</artifactId>

@@ -17,14 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects to the Iceberg catalog at its first use, so that a task can start during an outage. */
-final class LazyCatalog implements Supplier<Catalog>, AutoCloseable {
+public final class LazyCatalog implements Supplier<Catalog>, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LazyCatalog.class);
 
   private final String name;
   private final Map<String, String> properties;
   private @Nullable Catalog catalog;
 
-  LazyCatalog(String name, Map<String, String> settings) {
+  public LazyCatalog(String name, Map<String, String> settings) {
     this.name = name;
     this.properties = new HashMap<>(settings);
     properties.putIfAbsent(CatalogProperties.FILE_IO_IMPL, ResolvingFileIO.class.getName());

@@ -126,7 +126,7 @@ public final class Columns {
    * another column's name when ignoring case, as most engines do. Then it begins with three
    * underscores. Existing columns keep their names.
    */
-  static Map<Field, String> names(List<Field> fields, Schema table) {
+  public static Map<Field, String> names(List<Field> fields, Schema table) {
     Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     OWN.columns().forEach(column -> taken.add(column.name()));
     Set<String> unused = new HashSet<>();

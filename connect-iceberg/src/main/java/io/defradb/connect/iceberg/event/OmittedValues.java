@@ -11,8 +11,10 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /** Marks the values that the source has left out of an event, so that they differ from nulls. */
-final class OmittedValues {
-  private static final String FIELD = "__omitted";
+public final class OmittedValues {
+  /** The field, and the column, that lists the omitted values. */
+  public static final String FIELD = "__omitted";
+
   private static final String AFTER = "after.";
   private static final Schema NAMES = SchemaBuilder.array(Schema.STRING_SCHEMA).optional().build();
 

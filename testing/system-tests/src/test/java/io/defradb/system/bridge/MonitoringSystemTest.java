@@ -218,7 +218,11 @@ class MonitoringSystemTest {
     try (var reader = Files.newBufferedReader(home.resolve("config/monitoring/alerts.yml"))) {
       JsonNode alerts =
           json.valueToTree(new Yaml(new SafeConstructor(new LoaderOptions())).load(reader));
-      alerts.findValues("expr").forEach(expression -> expressions.add(expression.asText()));
+      for (JsonNode group : alerts.path("groups")) {
+        if (!group.path("name").asText().equals("lake")) { // The tests of the comparison cover it.
+          group.findValues("expr").forEach(expression -> expressions.add(expression.asText()));
+        }
+      }
     }
     return expressions;
   }

@@ -76,7 +76,7 @@ class ReleaseLibrariesTest {
   @Test
   void givenARelease_whenAZipIsDownloaded_thenItsChecksumIsBesideIt() throws Exception {
     List<Path> zips = files(release, ".zip");
-    assertThat(zips).hasSize(4);
+    assertThat(zips).hasSize(5);
     for (Path zip : zips) {
       assertThat(Path.of(zip + ".sha256"))
           .hasContent(digest("SHA-256", zip) + "  " + zip.getFileName());
@@ -85,7 +85,10 @@ class ReleaseLibrariesTest {
 
   @Test
   void givenAConnector_whenItsSbomIsRead_thenItHasItsLibrariesButNotKafka() throws Exception {
-    List<Path> sboms = files(release, ".cdx.json");
+    List<Path> sboms =
+        files(release, ".cdx.json").stream()
+            .filter(file -> file.getFileName().toString().startsWith("defradb-kafka-"))
+            .toList();
     assertThat(sboms).hasSize(3);
     for (Path sbom : sboms) {
       assertThat(Files.readString(sbom)).contains("jackson-core").doesNotContain("kafka-clients");

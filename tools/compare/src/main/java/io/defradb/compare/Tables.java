@@ -1,0 +1,124 @@
+package io.defradb.compare;
+
+import io.defradb.compare.table.IcebergTable;
+import io.defradb.compare.table.LakeTable;
+import io.defradb.compare.table.ParquetFolder;
+import io.defradb.connect.iceberg.LazyCatalog;
+import io.defradb.connect.iceberg.settings.IcebergSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.iceberg.catalog.TableIdentifier;
+
+/** Finds the table of each topic, as its writer does. */
+sealed interface Tables extends AutoCloseable {
+  LakeTable of(String topic);
+
+  /** Returns whether the writer reads a topic. */
+  default boolean reads(String topic) {
+    return true;
+  }
+
+  /** Returns a transform of the writer that may change values; empty if there is none. */
+  default String transform() {
+    return "";
+  }
+
+  @Override
+  default void close() {}
+
+  /** The tables of an Iceberg connector. */
+  record OfConnector(Map<String, String> config, IcebergSettings settings, LazyCatalog catalog)
+      implements Tables {
+
+    /** Reads the configuration. {@code table} replaces its tables, unless it is empty. */
+    static OfConnector parse(Map<String, String> given, String table) {
+      Map<String, String> config = new HashMap<>(given);
+      if (!table.isEmpty()) {
+        config
+            .keySet()
+            .removeIf(key -> key.startsWith("iceberg.table.") || key.startsWith("topics"));
+        config.put("iceberg.tables", table);
+      }
+      var settings = new IcebergSettings(config);
+      return new OfConnector(
+          config, settings, new LazyCatalog(settings.catalogName(), settings.catalogProperties()));
+    }
+
+    @Override
+    public LakeTable of(String topic) {
+      return new IcebergTable(catalog, settings.tableOf(topic), settings.commitInterval());
+    }
+
+    @Override
+    public boolean reads(String topic) {
+      String names = config.getOrDefault("topics", "");
+      String regex = config.getOrDefault("topics.regex", "").strip();
+      return names.isBlank()
+          ? regex.isEmpty() || topic.matches(regex)
+          : Stream.of(names.split(",", -1)).map(String::strip).anyMatch(topic::equals);
+    }
+
+    @Override
+    public String transform() {
+      return config.getOrDefault("transforms", "").isBlank()
+          ? ""
+          : "a transform of the Iceberg connector";
+    }
+
+    @Override
+    public void close() {
+      catalog.close();
+    }
+  }
+
+  /** One table in the folder of the Iceberg example. */
+  record InWarehouse(LazyCatalog catalog, TableIdentifier table) implements Tables {
+    private static final Duration DEFAULT_COMMIT_INTERVAL = Duration.ofSeconds(30);
+
+    InWarehouse(Path warehouse, String table) {
+      this(
+          new LazyCatalog(
+              "warehouse",
+              Map.of(
+                  "type", "hadoop", "warehouse", "file:" + warehouse.toAbsolutePath().normalize())),
+          TableIdentifier.parse(table));
+    }
+
+    @Override
+    public LakeTable of(String topic) {
+      return new IcebergTable(catalog, table, DEFAULT_COMMIT_INTERVAL);
+    }
+
+    @Override
+    public void close() {
+      catalog.close();
+    }
+  }
+
+  /**
+   * The folders of the Parquet writer.
+   *
+   * @param table the name of the only folder; empty = the last part of each topic's name
+   * @param source the configuration of the source connector
+   */
+  record InLake(Path lake, String table, String replacingFeed, Map<String, String> source)
+      implements Tables {
+    private static final String CONVERTER = "value.converter.";
+
+    @Override
+    public LakeTable of(String topic) {
+      Map<String, String> converter = new HashMap<>();
+      source.forEach(
+          (key, value) -> {
+            if (key.startsWith(CONVERTER)) {
+              converter.put(key.substring(CONVERTER.length()), value);
+            }
+          });
+      String name = table.isEmpty() ? topic.substring(topic.lastIndexOf('.') + 1) : table;
+      return new ParquetFolder(lake.resolve(name), replacingFeed, converter);
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package io.defradb.compare;
+
+import static io.defradb.compare.Pipeline.create;
+import static io.defradb.compare.Pipeline.mutate;
+import static io.defradb.compare.Pipeline.part;
+import static io.defradb.compare.Pipeline.setAge;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.client.DefraClient;
+import io.defradb.compare.Pipeline.Outcome;
+import io.defradb.compare.TestCopy.Kind;
+import io.defradb.junit.NodeExtension;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Proves that the comparison expects what the source's configuration sends. */
+@Tag("slow")
+class SourceSettingsTest {
+  private static final String ALL_KINDS =
+      """
+      type User { name: String Name: String age: Int mail: String secret: String ok: Boolean
+        score: Float small: Float32 born: DateTime data: JSON photo: Blob tags: [String]
+        bio: String price: String @logical(type: "numeric(12,2)")
+        day: DateTime @logical(type: "date") id: String @logical(type: "uuid") }
+      """;
+  private static final String ALL_VALUES =
+      """
+      create_User(input: {name: "Änn", Name: "x", age: 9007199254740993, mail: "a@b", secret: "s",
+        ok: true, score: 2e23, small: 0.1, born: "2001-02-03T04:05:06.123456789+02:00",
+        data: {a: [1, 2.5]}, photo: "00ff", tags: ["a", null], bio: "%s", price: "12.50",
+        day: "2001-02-03T00:00:00Z", id: "11111111-1111-4111-8111-111111111111"})
+      """
+          .formatted("long".repeat(1_000));
+
+  @RegisterExtension final NodeExtension hub = NodeExtension.create().withPeerPort();
+
+  @RegisterExtension
+  final NodeExtension other = NodeExtension.withTypes(Pipeline.USER).withPeerPort();
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource({
+    "CATALOG, logical.types.enabled, true",
+    "CATALOG, time.precision.mode, connect",
+    "LAKE, binary.handling.mode, bytes",
+    "LAKE, time.precision.mode, connect"
+  })
+  void givenMasksAndEncodings_whenCompared_thenOnlyAChangedValueDiffers(
+      Kind kind, String key, String value) throws Exception {
+    DefraClient node = hub.client();
+    node.addSchema(ALL_KINDS);
+    String docId = mutate(node, ALL_VALUES);
+    create(node, "nulls");
+    String[] settings = {
+      key,
+      value,
+      "column.mask.hash.v2.SHA-256.with.salt.pepper",
+      "mail",
+      "field.exclude.list",
+      "secret",
+      "event.oversize.handling.mode",
+      "claim",
+      "event.oversize.threshold.bytes",
+      "2000"
+    };
+    try (var pipeline = new Pipeline(hub, kind, folder, settings)) {
+      List<SourceRecord> records = pipeline.take(2);
+      pipeline.copy.write(records);
+      assertThat(pipeline.compare().expect(0, "2 equal").text())
+          .contains("In 1 rows, the values that the source has left out");
+
+      part(records, docId, "after").put("mail", "a@b").put("tags", List.of("a")).put("name", null);
+      pipeline.copy.write(records);
+
+      assertThat(pipeline.compare().expect(1, "1 equal, 1 stale").text())
+          .contains("other values in ", "___name", "mail", "tags");
+    }
+  }
+
+  @Test
+  void givenARowOutsideTheFilter_whenRepaired_thenItGoes() throws Exception {
+    DefraClient node = withUsers();
+    create(node, "young");
+    String old = create(node, "old");
+    String filter = "{\"User\":{\"age\":{\"_lt\":100}}}";
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder, "collection.filter", filter)) {
+      pipeline.deliver(2);
+      setAge(node, old, 100);
+      pipeline.take(1);
+      assertThat(pipeline.compare().expect(1, "1 equal, 1 surplus").text()).contains("filters");
+
+      pipeline.repair().expect(0, "1 equal");
+    }
+  }
+
+  @Test
+  void givenSkippedDeletes_whenARowStays_thenItIsUnverifiable() throws Exception {
+    DefraClient node = withUsers();
+    String docId = create(node, "Ann");
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder, "skipped.operations", "d")) {
+      pipeline.deliver(1);
+      mutate(node, "delete_User(docID: \"" + docId + "\")");
+
+      assertThat(pipeline.compare().expect(3, "1 unverifiable").text())
+          .contains("skipped.operations");
+    }
+  }
+
+  @Test
+  void givenTwoHubGroups_whenRepaired_thenOnlyTheOwnGroupSendsADocument() throws Exception {
+    create(withUsers(), "north");
+    String south = create(other.client(), "south");
+    String[] settings = {"defradb.groups", "b", "defradb.group.b.url", other.url().toString()};
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder, settings)) {
+      List<SourceRecord> records = pipeline.take(2);
+      part(records, south, "after").put("age", 7L);
+      pipeline.copy.write(records);
+      pipeline.compare().expect(1, "1 equal, 1 stale");
+
+      pipeline.repair().expect(0, "2 equal");
+
+      assertThat(pipeline.delivered).singleElement().matches(Pipeline.of(south));
+    }
+  }
+
+  @Test
+  void givenTwoHubs_whenTheTableEqualsOnlyOne_thenItDiffers() throws Exception {
+    create(withUsers(), "both");
+    Pipeline.replicate(hub, other);
+    create(other.client(), "only on the second");
+    Pipeline.awaitAges(other.client(), "1", "1");
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
+      pipeline.deliver(1);
+      String hubs = "defradb.url=" + hub.url() + "," + other.url();
+
+      Outcome outcome = Pipeline.run(pipeline.arguments("--json", "--wait", "0", "--set", hubs));
+
+      outcome.expect(1, "1 equal; 1 equal, 1 missing");
+    }
+  }
+
+  private DefraClient withUsers() throws InterruptedException {
+    DefraClient node = hub.client();
+    node.addSchema(Pipeline.USER);
+    return node;
+  }
+}
