@@ -208,6 +208,17 @@ class DocumentAccessTest {
     assertThat(Person.NOBODY.sendRequest(node, parts[0], parts[1], "").body()).contains(docId);
   }
 
+  @Test
+  void givenAProtectedDocument_whenLookedUp_thenOthersCannotTellItFromAnUnknownOne()
+      throws Exception {
+    String path = "/api/v0/changes/lookup";
+    String body = "{\"collection\":\"Book\",\"docIDs\":[\"" + docId + "\",\"bae-none\"]}";
+    assertThat(ann.sendRequest(node, "POST", path, body).body()).contains("present", cid());
+    JsonNode found = JSON.readTree(bob.sendRequest(node, "POST", path, body).body());
+    assertThat(found.at("/documents/0/state").asText()).isEqualTo("absent");
+    assertThat(found.at("/documents/0")).isEqualTo(found.at("/documents/1"));
+  }
+
   /** The event contains the document's last values. */
   @Test
   void givenAProtectedDocumentThatWasDeleted_whenASnapshotReportsIt_thenOnlyReadersLearnOfIt()

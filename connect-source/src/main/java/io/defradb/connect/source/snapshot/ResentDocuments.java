@@ -163,7 +163,9 @@ public final class ResentDocuments {
         continue;
       }
       try {
-        return read(next.getKey(), next.getValue(), reached.lineage().hasEvicted());
+        // A restored node can forget its evictions, and a shared topic has others' documents.
+        boolean mayDelete = !reached.lineage().hasEvicted() && !settings.omissions().mayMixTopics();
+        return read(next.getKey(), next.getValue(), mayDelete);
       } catch (DefraException e) {
         if (Backoff.isRetryable(e)) {
           throw e;
@@ -175,8 +177,8 @@ public final class ResentDocuments {
     return null;
   }
 
-  /** {@code hasEvicted} is what the offset remembers, because a restored node can forget it. */
-  private Chunk read(SourcePartition partition, Map<String, Boolean> named, boolean hasEvicted)
+  /** Reads the next chunk. {@code mayDelete} says whether absent documents can get deletes. */
+  private Chunk read(SourcePartition partition, Map<String, Boolean> named, boolean mayDelete)
       throws InterruptedException {
     String collection = partition.collection();
     var lookup = new DocumentLookup(client.get(), collection, settings.filter());
@@ -185,7 +187,7 @@ public final class ResentDocuments {
     var next = new Chunk(partition, new ArrayList<>(), new HashMap<>());
     long bytes = 0;
     for (Found found : lookup.find(named.keySet().stream().limit(CHUNK_MAX).toList())) {
-      boolean deletesAbsent = named.getOrDefault(found.docId(), false) && !hasEvicted;
+      boolean deletesAbsent = named.getOrDefault(found.docId(), false) && mayDelete;
       Event event =
           switch (found.state()) {
             case PRESENT -> present(lookup, measured, found, collection, version);
