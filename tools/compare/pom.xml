@@ -53,6 +53,13 @@
       <groupId>io.defradb</groupId>
       <artifactId>defradb-junit</artifactId>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <!-- Netty's BOM gives it the scope runtime, which would bring Netty into the zip. -->
+          <groupId>io.netty</groupId>
+          <artifactId>netty-codec-native-quic</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.defradb</groupId>

@@ -65,7 +65,7 @@ final class Judge {
   }
 
   private boolean hasCommit(Row row, Row expected) {
-    // With this setting, a row keeps its commit until a value changes that the source sends.
+    // If unchanged events are skipped, a row keeps its commit until a sent value changes.
     return expected.commits().contains(row.cid())
         || (filter.isUnchangedSkipped() && !columns.isEmpty());
   }
