@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +40,7 @@ class LargeTableTest {
           .configure(node -> node.directory(folder.resolve("node"), "secret"));
 
   @Test
+  @Timeout(value = 2, unit = TimeUnit.HOURS) // Each step has a shorter limit of its own.
   void givenOneWrongRowAmongMany_whenComparedInASmallHeap_thenItIsFoundAndRepaired()
       throws Exception {
     load(hub.client());
