@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Types the commands of {@code defradb fleet} at the first hub, and shows them. */
+/** Types the commands of a fleet's operator at the first hub, and shows them. */
 final class FleetOperator {
   private final ServerSettings settings;
   private final Terminal terminal;
   private final Path file;
+
+  private record Exit(int code, String output, String errors) {}
 
   FleetOperator(ServerSettings settings, Terminal terminal) {
     this.settings = settings;
@@ -51,6 +53,28 @@ final class FleetOperator {
     show(run("status"));
   }
 
+  /** Compares the members with their hubs, and returns the exit code. */
+  int check() throws InterruptedException {
+    return report(runFleet("check"));
+  }
+
+  /** Compares the hubs with the lake, and returns the exit code. */
+  int compare(Path lake) throws InterruptedException {
+    List<String> arguments =
+        List.of(
+            "--source",
+            settings.connectUrl() + "/connectors/" + Names.SOURCE,
+            "--lake",
+            lake.toAbsolutePath().toString());
+    terminal.line("  $ defradb-compare %s", String.join(" ", arguments));
+    return report(execute("defradb-compare", arguments));
+  }
+
+  private int report(Exit exit) {
+    show(exit.code() == 0 ? exit.output() : exit.output() + exit.errors());
+    return exit.code();
+  }
+
   private void apply(String yaml) throws InterruptedException {
     try {
       Files.writeString(file, yaml);
@@ -66,12 +90,25 @@ final class FleetOperator {
   }
 
   private String run(String... arguments) throws InterruptedException {
+    Exit exit = runFleet(arguments);
+    if (exit.code() != 0) {
+      throw new QuickstartException("The command failed: " + exit.errors().strip());
+    }
+    return exit.output();
+  }
+
+  private Exit runFleet(String... arguments) throws InterruptedException {
     terminal.line("  $ defradb fleet %s", String.join(" ", arguments));
     LocalNode hub = settings.hubNodes().get(0);
-    List<String> command = new ArrayList<>();
-    command.addAll(List.of(settings.home().resolve("bin/defradb").toString(), "fleet"));
-    command.addAll(List.of(arguments));
-    command.addAll(List.of("--url", hub.address(), "--rootdir", hub.name()));
+    List<String> all = new ArrayList<>(List.of("fleet"));
+    all.addAll(List.of(arguments));
+    all.addAll(List.of("--url", hub.address(), "--rootdir", hub.name()));
+    return execute("defradb", all);
+  }
+
+  private Exit execute(String program, List<String> arguments) throws InterruptedException {
+    List<String> command = new ArrayList<>(arguments);
+    command.add(0, settings.home().resolve("bin").resolve(program).toString());
     Path errors = settings.folder().resolve("fleet-command.log");
     try {
       Process process =
@@ -80,10 +117,7 @@ final class FleetOperator {
               .redirectError(errors.toFile())
               .start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.waitFor() != 0) {
-        throw new QuickstartException("The command failed: " + read(errors).strip());
-      }
-      return output;
+      return new Exit(process.waitFor(), output, read(errors));
     } catch (IOException e) {
       throw new QuickstartException("The command cannot be run: " + e.getMessage(), e);
     }

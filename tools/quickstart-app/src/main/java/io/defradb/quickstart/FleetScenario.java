@@ -10,7 +10,8 @@ import java.util.Map;
 /**
  * The quickstart's fleet check: three edges and two hubs pass through a revocation, a schema change
  * while an edge is offline, and a killed hub. The lake must end equal to the documents of all
- * members, with every change that a member has acknowledged.
+ * members, with every change that a member has acknowledged. The operator's own comparisons must
+ * confirm that.
  */
 final class FleetScenario extends Scenario {
   private static final int AIRPORTS = 200;
@@ -65,6 +66,9 @@ final class FleetScenario extends Scenario {
       findings.equal("rows of lake and " + member.place().name(), rows, member.api().rows());
     }
     operator.showStatus();
+    terminal.line("Comparisons: the devices with their hubs, and the hubs with the lake");
+    findings.counted("exit code of fleet check", operator.check(), 0);
+    findings.counted("exit code of defradb-compare", operator.compare(lake.folder()), 0);
   }
 
   private void revoke() throws InterruptedException {
