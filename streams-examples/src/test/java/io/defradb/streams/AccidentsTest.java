@@ -19,6 +19,7 @@ import io.defradb.streams.guard.Safeguards.Rows;
 import io.defradb.streams.latest.LatestState;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ class AccidentsTest {
     start(new Rows(new SweepRule(50, Set.of("g:1"), ""), false, Set.of(), Set.of()));
     send("f", "c", 5, "a", "b", "c");
     pipe.send("in", key("a"), next("g", "r", 1), "defradb.partial", "true");
-    end("g", 1, "f", true);
+    end("g", 1, "f", true, "defradb.partial", "true");
     awaitSweeps();
 
     assertThat(pipe.table("out")).containsEntry("null", json("{'documents':1,'n':1}"));
@@ -98,7 +99,7 @@ class AccidentsTest {
     start(new Rows(new SweepRule(100, Set.of(), ""), false, Set.of(), Set.of()));
     send("f", "c", 1, "a");
     end("f", 9, "", false);
-    end("g", 9, "", true);
+    end("g", 9, "", true, "defradb.partial", "true");
 
     assertThat(documents()).containsExactly("a");
   }
@@ -127,6 +128,14 @@ class AccidentsTest {
     assertThat(documents()).containsExactly("b");
 
     assertThatThrownBy(() -> send("f", "u", 7, "a")).hasStackTraceContaining("--replacing-feeds f");
+  }
+
+  @Test
+  void givenANewNodeWithoutDocuments_whenItsSnapshotEnds_thenTheExampleStops() {
+    start(Rows.DEFAULT);
+    send("f", "c", 5, "a");
+
+    assertThatThrownBy(() -> end("g", 0, "", true)).hasStackTraceContaining("--replacing-feeds g");
   }
 
   @Test
@@ -215,11 +224,13 @@ class AccidentsTest {
     return ((ObjectNode) json(schema.replace("%s", encodings))).set("payload", next("f", "c", 1));
   }
 
-  private void end(String feed, long seq, String continues, boolean isComplete) {
+  private void end(String feed, long seq, String continues, boolean isComplete, String... headers) {
     String marker =
         "feed=%s seq=%s shard=0/1 continues=%s complete=%s"
             .formatted(feed, seq, continues, isComplete);
-    pipe.send("in", key("marker"), null, "defradb.snapshot.end", marker);
+    List<String> all = new ArrayList<>(List.of("defradb.snapshot.end", marker));
+    all.addAll(List.of(headers));
+    pipe.sendTombstone("in", key("marker"), ++millis, all);
   }
 
   private void awaitSweeps() {

@@ -15,6 +15,9 @@ import java.sql.Statement;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Removes the documents that a complete snapshot lacks from the current documents of a collection.
@@ -22,6 +25,8 @@ import java.util.Set;
  * can be repeated.
  */
 final class Sweep {
+  private static final Logger LOG = LoggerFactory.getLogger(Sweep.class);
+
   private Sweep() {}
 
   /**
@@ -42,6 +47,7 @@ final class Sweep {
     Set<String> former = formerFeeds(changes, snapshot, duck);
     Path partition = collection.resolve(Lake.PARTITION + 0);
     Path deletes = partition.resolve(CollectionFiles.ROWS);
+    Set<String> otherFeeds = new TreeSet<>();
     long covered = 0;
     long missing = 0;
     try {
@@ -57,9 +63,18 @@ final class Sweep {
             if (snapshot.lacks(rows.getString(2), rows.getLong(3), former)) {
               missing++;
               out.write(delete(rows, snapshot).put("__offset", offset) + "\n");
+            } else if (!rows.getString(2).equals(snapshot.feed())) {
+              otherFeeds.add(rows.getString(2));
             }
           }
         }
+      }
+      if (!otherFeeds.isEmpty()) {
+        LOG.warn(
+            "{} keeps documents of the feeds {}, which the snapshot {} does not continue",
+            collection,
+            otherFeeds,
+            snapshot.id());
       }
       if (!rule.permits(snapshot, missing, covered)) {
         throw new LakeException(

@@ -7,6 +7,7 @@ import io.defradb.connect.consumer.SnapshotMarker;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.streams.processor.api.ContextualFixedKeyProcessor;
 import org.apache.kafka.streams.processor.api.FixedKeyRecord;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +24,6 @@ final class EventHeadersProcessor
 
   /** The header and member of events whose topic can have the feeds of several hubs. */
   static final String GROUP = "defradb.group";
-
-  /** The header and member of events whose feed does not end the other feeds of its topic. */
-  private static final String PARTIAL = "defradb.partial";
 
   /** The header and member with the position as of which a snapshot has read a document. */
   static final String AS_OF = "defradb.asOf";
@@ -46,15 +44,15 @@ final class EventHeadersProcessor
     }
     ObjectNode copy = JsonNodeFactory.instance.objectNode();
     copy.setAll(event);
-    for (String name : List.of(CLAIM, GROUP, PARTIAL, AS_OF)) {
+    for (String name : List.of(CLAIM, GROUP, AS_OF)) {
       header(record, name).ifPresent(text -> copy.put(name, text));
     }
     context().forward(record.withValue(copy));
   }
 
-  /** Returns whether other feeds stay valid beside that of an event, as those of hubs do. */
-  static boolean isPartial(JsonNode event) {
-    return event.has(GROUP) || event.has(PARTIAL);
+  /** Returns whether other feeds stay valid beside that of a record, as those of hubs do. */
+  static boolean isPartial(Headers headers) {
+    return headers.lastHeader(GROUP) != null || headers.lastHeader("defradb.partial") != null;
   }
 
   private static Optional<String> header(FixedKeyRecord<?, ?> record, String name) {

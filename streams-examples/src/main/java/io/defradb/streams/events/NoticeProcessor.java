@@ -22,15 +22,16 @@ final class NoticeProcessor extends ContextualFixedKeyProcessor<JsonNode, JsonNo
   public void process(FixedKeyRecord<JsonNode, JsonNode> record) {
     SnapshotMarker marker = SnapshotMarker.of(record.headers(), record.timestamp());
     if (marker != null) {
-      context().forward(record.withValue(new Notice("", 0, Map.of(), marker).toJson()));
+      // Only its markers show a feed that has no documents.
+      String feed = newFeed(record, marker.snapshot().feed());
+      var notice = new Notice(feed, record.timestamp(), Map.of(), marker);
+      context().forward(record.withValue(notice.toJson()));
       return;
     }
     JsonNode value = record.value();
     ChangeEvent event = value == null ? null : ChangeEvent.parse(value);
     if (value != null && event != null && !event.isDelete()) {
-      String feed = EventHeadersProcessor.isPartial(value) ? "" : event.feedId();
-      String newFeed = feed.equals(lastFeed) ? "" : feed;
-      lastFeed = feed;
+      String newFeed = newFeed(record, event.feedId());
       Map<String, String> encodings = newEncodings(value);
       if (!newFeed.isEmpty() || !encodings.isEmpty()) {
         var notice = new Notice(newFeed, event.millis(), encodings, null);
@@ -38,6 +39,14 @@ final class NoticeProcessor extends ContextualFixedKeyProcessor<JsonNode, JsonNo
       }
     }
     context().forward(record);
+  }
+
+  /** Returns the feed of a record; empty if it is partial, or that of the record before. */
+  private String newFeed(FixedKeyRecord<?, ?> record, String feedId) {
+    String feed = EventHeadersProcessor.isPartial(record.headers()) ? "" : feedId;
+    String added = feed.equals(lastFeed) ? "" : feed;
+    lastFeed = feed;
+    return added;
   }
 
   private Map<String, String> newEncodings(JsonNode value) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.streams.processor.api.ProcessingContext;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,7 @@ final class Sweeper {
     final SnapshotCoverage snapshot;
     private final Set<String> formerFeeds = new HashSet<>();
     private final Map<String, Long> missingByFeed = new HashMap<>();
+    private final Set<String> otherFeeds = new TreeSet<>();
     private Phase phase = Phase.NEW;
     private Map<Integer, Long> ends = Map.of();
     private String nextPage = "";
@@ -156,9 +158,12 @@ final class Sweeper {
         if (row.millis() > snapshot.millis() && formerFeeds.remove(row.feed())) {
           missingByFeed.remove(row.feed()); // The topic has returned to that feed.
         }
-        covered += row.live() && snapshot.covers(row.docId()) ? 1 : 0;
+        boolean isCovered = row.live() && snapshot.covers(row.docId());
+        covered += isCovered ? 1 : 0;
         if (isMissing(row)) {
           missingByFeed.merge(row.feed(), 1L, Long::sum);
+        } else if (isCovered && !row.feed().equals(snapshot.feed())) {
+          otherFeeds.add(row.feed());
         }
       }
       nextPage = page.next();
@@ -170,6 +175,12 @@ final class Sweeper {
         }
         LOG.info(
             "Removing {} rows that the snapshot {} lacks from {}", missing, snapshot.id(), name);
+        if (!otherFeeds.isEmpty()) {
+          LOG.warn(
+              "The rows of the feeds {} stay, because the snapshot {} does not replace them",
+              otherFeeds,
+              snapshot.id());
+        }
         phase = Phase.REMOVING;
       }
     }

@@ -52,7 +52,7 @@ final class TableProcessor extends ContextualFixedKeyProcessor<String, JsonNode,
   @Override
   public void process(FixedKeyRecord<String, JsonNode> record) {
     Notice notice = Notice.of(record.value());
-    if (notice == null && accepts(record.value())) {
+    if (notice == null && accepts(record)) {
       context().forward(record);
     } else if (notice != null && guards != null) {
       guards.feeds().note(notice.feed(), notice.millis());
@@ -61,12 +61,13 @@ final class TableProcessor extends ContextualFixedKeyProcessor<String, JsonNode,
     }
   }
 
-  private boolean accepts(JsonNode value) {
+  private boolean accepts(FixedKeyRecord<String, JsonNode> record) {
+    JsonNode value = record.value();
     ChangeEvent event = ChangeEvent.parse(value);
     if (guards == null || event.isDelete()) {
       return true;
     }
-    if (!EventHeadersProcessor.isPartial(value)) {
+    if (!EventHeadersProcessor.isPartial(record.headers())) {
       // A feed can return in a partition that has seen no other feed, and so sends no notice.
       guards.feeds().note(event.feedId(), event.millis());
     }
