@@ -30,6 +30,21 @@ class NewFeedTest extends LakeFixture {
   }
 
   @Test
+  void givenANewFeedWithoutDocuments_whenItsSnapshotEnds_thenTheTaskAsks() throws Exception {
+    topic.put("a", "Ann", 1);
+    lake.write(topic);
+    beginFeed("second");
+    topic.endSnapshot("shard=0/1 continues= complete=true");
+
+    assertThatThrownBy(() -> lake.write(topic)).hasMessageContaining("add second");
+    assertThat(lake.users()).containsExactly("a Ann 1");
+
+    lake.settings.put(REPLACING, "second");
+    lake.write(topic);
+    assertThat(lake.users()).isEmpty();
+  }
+
+  @Test
   void givenAReplacingFeed_whenAThirdOneBegins_thenTheTaskStopsAgain() throws Exception {
     lake.settings.put(REPLACING, "second");
     topic.put("a", "Ann", 1);

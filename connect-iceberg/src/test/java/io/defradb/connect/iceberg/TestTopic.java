@@ -11,6 +11,7 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.header.Headers;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /** The records of a collection's topic, as the source connector writes them. */
@@ -69,11 +70,13 @@ final class TestTopic {
     return record;
   }
 
-  /** Ends a snapshot at the feed's current end. */
+  /** Ends a snapshot at the feed's current end. A feed that continues another one is partial. */
   void endSnapshot(String coverage) {
-    send("marker", null)
-        .headers()
-        .addString("defradb.snapshot.end", "feed=" + feed + " seq=" + seq + " " + coverage);
+    Headers headers = send("marker", null).headers();
+    headers.addString("defradb.snapshot.end", "feed=" + feed + " seq=" + seq + " " + coverage);
+    if (coverage.matches(".*continues=\\S.*")) {
+      headers.addBoolean("defradb.partial", true);
+    }
   }
 
   /** Describes the topic as its broker would. It has no transactions. */

@@ -64,7 +64,27 @@ public sealed interface Change {
   /** An erasure, after which no file may contain the document. */
   record Erasure(int partition, long offset, String docId) implements Change {}
 
-  /** The marker at the end of a repeated snapshot. No document has its DocID. */
-  record SnapshotEnd(int partition, long offset, String docId, SnapshotCoverage coverage)
-      implements Change {}
+  /**
+   * The marker at the end of a repeated snapshot. No document has its DocID.
+   *
+   * @param isPartial whether other feeds of the topic stay valid
+   */
+  record SnapshotEnd(
+      int partition, long offset, String docId, boolean isPartial, SnapshotCoverage coverage)
+      implements Change {
+    /** Returns the marker as a delete of its own DocID, which shows the snapshot's feed. */
+    public Write asEvent() {
+      return new Write(
+          partition,
+          offset,
+          docId,
+          coverage.feed(),
+          isPartial,
+          coverage.seq(),
+          false,
+          coverage.millis(),
+          "",
+          null);
+    }
+  }
 }

@@ -65,7 +65,7 @@ public final class ChangeEvents {
         offset,
         docId,
         required(source, "feedId", String.class),
-        hasHeader(record, "defradb.group") || hasHeader(record, "defradb.partial"),
+        isPartial(record),
         version(record, required(source, "seq", Long.class)),
         op.equals("r"),
         required(record.value(), "ts_ms", Long.class),
@@ -83,7 +83,7 @@ public final class ChangeEvents {
     if (end != null) {
       try {
         return new Change.SnapshotEnd(
-            partition, offset, docId, SnapshotCoverage.parse(end, millis));
+            partition, offset, docId, isPartial(record), SnapshotCoverage.parse(end, millis));
       } catch (IllegalArgumentException e) {
         throw new RejectedRecordException("its header defradb.snapshot.end cannot be read");
       }
@@ -121,6 +121,10 @@ public final class ChangeEvents {
     return header.value() instanceof byte[] bytes
         ? new String(bytes, StandardCharsets.UTF_8)
         : header.value().toString();
+  }
+
+  private static boolean isPartial(SinkRecord record) {
+    return hasHeader(record, "defradb.group") || hasHeader(record, "defradb.partial");
   }
 
   private static boolean hasHeader(SinkRecord record, String name) {

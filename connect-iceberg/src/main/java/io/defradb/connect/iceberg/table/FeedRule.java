@@ -1,6 +1,7 @@
 package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.iceberg.event.Change;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -31,8 +32,15 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
   /**
    * Returns the position with the newest feed of these changes. The newer feed is the one whose
    * events were made later, not read later, because partitions are read in any order.
+   *
+   * @param markers the ends of snapshots, which alone show a feed that has no documents
    */
-  Position advance(Position before, List<Change.Write> changes) {
+  Position advance(Position before, List<Change.Write> events, List<Change.Write> markers) {
+    Set<String> shown = new HashSet<>(Set.of(before.feed()));
+    events.forEach(event -> shown.add(event.feed()));
+    List<Change.Write> changes = new ArrayList<>(events);
+    markers.stream().filter(marker -> !shown.contains(marker.feed())).forEach(changes::add);
+
     String current = before.feed();
     Set<String> past = new HashSet<>(before.pastFeeds());
     long since = before.feedSince();

@@ -87,6 +87,7 @@ final class Upsert {
     Set<String> erased = search.in(files, before.erased());
     Set<String> erasing = new HashSet<>();
     List<Change.Write> writes = new ArrayList<>();
+    List<Change.Write> markers = new ArrayList<>();
     List<SnapshotCoverage> sweeps = new ArrayList<>(before.sweeps());
     for (Change change : batch.changes()) {
       if (change.offset() >= before.next(change.partition()) && !erased.contains(change.docId())) {
@@ -96,12 +97,13 @@ final class Upsert {
           SnapshotCoverage next = end.coverage();
           sweeps.removeIf(next::supersedes);
           sweeps.add(next);
+          markers.add(end.asEvent());
         } else {
           erasing.add(change.docId());
         }
       }
     }
-    Position after = feedRule.advance(advanced, writes).withSweeps(sweeps);
+    Position after = feedRule.advance(advanced, writes, markers).withSweeps(sweeps);
     if (before.spans().isEmpty()) { // An earlier release may have written the rows.
       after =
           after.withSpansReaching(
