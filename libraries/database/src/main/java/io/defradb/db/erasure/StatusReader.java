@@ -3,6 +3,7 @@ package io.defradb.db.erasure;
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.ErasureStatus.Node;
 import io.defradb.db.erasure.ErasureStatus.State;
+import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.db.feed.Publication;
 import io.defradb.db.feed.Publications;
@@ -80,7 +81,8 @@ final class StatusReader {
             .filter(publication -> !publication.isReleased())
             .map(publication -> topic(publication, appliedSeq))
             .toList();
-    return new ErasureStatus(order, signer, nodes, consumers(collection, appliedSeq), topics);
+    return new ErasureStatus(
+        order, signer, nodes, consumers(collection, appliedSeq, topics), topics);
   }
 
   private boolean isForAnotherCollection(ErasureOrder order) {
@@ -168,11 +170,28 @@ final class StatusReader {
             + connector);
   }
 
-  private SortedMap<String, Boolean> consumers(String collection, long seq) {
+  private SortedMap<String, Boolean> consumers(
+      String collection, long seq, List<ErasureStatus.Topic> topics) {
     SortedMap<String, Boolean> read = new TreeMap<>();
     consumers.stream()
         .filter(consumer -> consumer.mayRead(collection))
-        .forEach(consumer -> read.put(consumer.name(), consumer.readSeq() >= seq));
+        .forEach(
+            consumer ->
+                read.put(
+                    consumer.name(), consumer.readSeq() >= seq || hasPublished(consumer, topics)));
     return read;
+  }
+
+  /**
+   * Returns whether a consumer belongs to a connector whose topics are settled. Without heartbeats,
+   * its lease stays at the offset of its least busy collection or shard.
+   */
+  private static boolean hasPublished(FeedConsumer consumer, List<ErasureStatus.Topic> topics) {
+    DeliveryReport report = consumer.report();
+    List<ErasureStatus.Topic> own =
+        topics.stream()
+            .filter(topic -> report != null && topic.connector().equals(report.connector()))
+            .toList();
+    return !own.isEmpty() && own.stream().allMatch(ErasureStatus.Topic::isSettled);
   }
 }

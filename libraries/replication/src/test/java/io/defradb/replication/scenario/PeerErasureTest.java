@@ -10,6 +10,9 @@ import io.defradb.db.account.Reason;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.ErasureStatus.State;
+import io.defradb.db.feed.DeliveryReport;
+import io.defradb.db.feed.Feed;
+import io.defradb.db.feed.Publication;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -21,6 +24,8 @@ import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -75,6 +80,26 @@ class PeerErasureTest extends RetentionNodes {
       assertThat(events(node)).noneMatch(entry -> ann.equals(entry.docId()));
       assertFails(ErrorCode.DOCUMENT_ERASED, () -> create(node, "Ann"));
     }
+  }
+
+  @Test
+  void givenAConnectorWithAnIdleCollection_whenItHasPublishedAnErasure_thenThatIsComplete() {
+    String order = erase(hub, replicated("Ann"));
+    run(10);
+    Feed feed = hub.feed();
+    var report = new DeliveryReport("lake", feed.id(), 1, Set.of(0), Map.of());
+    feed.register("lake-0", feed.id(), 1, Duration.ofDays(1), report, new Feed.Start.After(0));
+    notePublished(feed, 1);
+    assertThat(hub.erasures().status(order).consumers()).containsEntry("lake-0", false);
+
+    notePublished(feed, feed.info().newestSeq());
+
+    assertThat(hub.erasures().status(order).consumers()).containsEntry("lake-0", true);
+  }
+
+  private static void notePublished(Feed feed, long seq) {
+    feed.notePublications(
+        List.of(new Publication(READING, "lake", "readings", "", "", List.of(seq), 1, false)));
   }
 
   @Test
