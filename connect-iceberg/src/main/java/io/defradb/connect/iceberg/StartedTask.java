@@ -23,6 +23,7 @@ import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
@@ -66,7 +67,7 @@ final class StartedTask {
   private long lastRecordNanos = System.nanoTime();
 
   /** The first error of a table, and the {@link System#nanoTime} at which it occurred. */
-  private record Failure(ConnectException cause, long nanos) {}
+  private record Failure(String topic, ConnectException cause, long nanos) {}
 
   StartedTask(IcebergSettings settings, SinkTaskContext context, IcebergMetrics metrics) {
     this.settings = settings;
@@ -126,14 +127,19 @@ final class StartedTask {
   private void end(BooleanSupplier hasTime) {
     Failure first = failure;
     if (first != null) {
-      for (TopicSink sink : topics.values()) {
+      ConnectException cause = first.cause;
+      for (String topic : topics.keySet()) {
         try {
-          sink.commit(hasTime);
+          sink(topic).commit(hasTime);
         } catch (ConnectException e) {
           LOG.debug("Committing before the task fails has failed", e);
+          if (topic.equals(first.topic) && first.cause instanceof DataException) {
+            cause =
+                e; // No remedy for a rejected record works until the earlier ones are committed.
+          }
         }
       }
-      throw first.cause;
+      throw cause;
     }
   }
 
@@ -144,7 +150,7 @@ final class StartedTask {
     } catch (ConnectException e) {
       failed.add(topic);
       if (failure == null) {
-        failure = new Failure(e, System.nanoTime());
+        failure = new Failure(topic, e, System.nanoTime());
       } else {
         LOG.error("The table of the topic {} has failed, too", topic, e);
       }

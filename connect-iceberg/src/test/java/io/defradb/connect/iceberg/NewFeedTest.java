@@ -45,6 +45,22 @@ class NewFeedTest extends LakeFixture {
   }
 
   @Test
+  void givenANewFeedBeforeARejectedRecord_thenTheTaskAsksAboutTheFeedFirst() throws Exception {
+    topic.fixedPartition = 0;
+    topic.put("a", "Ann", 1);
+    lake.write(topic);
+    beginFeed("second");
+    topic.put("b", "Bob", 1);
+    topic.send("c", "not an event");
+
+    assertThatThrownBy(() -> lake.write(topic)).hasMessageContaining("add second");
+
+    lake.settings.put(KEEP, "true");
+    assertThatThrownBy(() -> lake.write(topic)).hasMessageContaining("is rejected");
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Bob 1");
+  }
+
+  @Test
   void givenAReplacingFeed_whenAThirdOneBegins_thenTheTaskStopsAgain() throws Exception {
     lake.settings.put(REPLACING, "second");
     topic.put("a", "Ann", 1);
