@@ -134,8 +134,8 @@ final class StartedTask {
         } catch (ConnectException e) {
           LOG.debug("Committing before the task fails has failed", e);
           if (topic.equals(first.topic) && first.cause instanceof DataException) {
-            cause =
-                e; // No remedy for a rejected record works until the earlier ones are committed.
+            // No remedy for a rejected record works until the earlier ones are committed.
+            cause = e;
           }
         }
       }

@@ -172,6 +172,24 @@ class SweepTest extends LakeFixture {
   }
 
   @Test
+  void givenRowsOfAPartialFeed_whenTheFormerNodeReturnsWithoutThem_thenTheWriterAsks()
+      throws Exception {
+    read("e", "Eve", 2);
+    write(0, 1);
+    topic.feed = "first";
+    topic.seq = 4;
+    List.of("a", "b", "c", "d").forEach(docId -> topic.read(docId, "Ann", 1));
+    topic.endSnapshot("shard=0/1 continues= complete=true");
+
+    assertThatThrownBy(() -> write(0, 1)).hasMessageContainingAll("feed restored", "add first");
+    assertThat(lake.users()).hasSize(5);
+
+    lake.settings.put("iceberg.tables.replacing-feeds", "first");
+    write(0, 1);
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Ann 1", "c Ann 1", "d Ann 1");
+  }
+
+  @Test
   void givenMostRowsAreMissing_thenTheWriterStopsUntilTheSweepIsConfirmed() throws Exception {
     topic.endSnapshot(COMPLETE);
 

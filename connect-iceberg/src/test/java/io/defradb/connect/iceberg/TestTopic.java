@@ -70,11 +70,11 @@ final class TestTopic {
     return record;
   }
 
-  /** Ends a snapshot at the feed's current end. A feed that continues another one is partial. */
+  /** Ends a snapshot at the feed's current end. The marker is partial if its feed is restored. */
   void endSnapshot(String coverage) {
     Headers headers = send("marker", null).headers();
     headers.addString("defradb.snapshot.end", "feed=" + feed + " seq=" + seq + " " + coverage);
-    if (coverage.matches(".*continues=\\S.*")) {
+    if (feed.equals("restored")) {
       headers.addBoolean("defradb.partial", true);
     }
   }

@@ -1,7 +1,6 @@
 package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.iceberg.event.Change;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -32,15 +31,8 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
   /**
    * Returns the position with the newest feed of these changes. The newer feed is the one whose
    * events were made later, not read later, because partitions are read in any order.
-   *
-   * @param markers the ends of snapshots, which alone show a feed that has no documents
    */
-  Position advance(Position before, List<Change.Write> events, List<Change.Write> markers) {
-    Set<String> shown = new HashSet<>(Set.of(before.feed()));
-    events.forEach(event -> shown.add(event.feed()));
-    List<Change.Write> changes = new ArrayList<>(events);
-    markers.stream().filter(marker -> !shown.contains(marker.feed())).forEach(changes::add);
-
+  Position advance(Position before, List<Change.Write> changes) {
     String current = before.feed();
     Set<String> past = new HashSet<>(before.pastFeeds());
     long since = before.feedSince();
@@ -84,5 +76,16 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
       return Verdict.APPLIED;
     }
     return isEarlier && change.document() == null ? Verdict.REPLACED : Verdict.UNDECIDED;
+  }
+
+  /** Returns the failure that asks the operator to decide on the rows of a former feed. */
+  static UnusableTableException undecided(TableVersion version, String former, String next) {
+    return version.unusable(
+        ("has documents of the feed %s, but its topic continues with the feed %s: the node was"
+                + " replaced, purged or copied back, or has crashed with its machine. No row was"
+                + " removed. To keep the rows, set iceberg.tables.keep-former-feeds=true. To remove"
+                + " them, only if the node has every document that the table should have, add %2$s to"
+                + " iceberg.tables.replacing-feeds. Sources of several nodes need defradb.groups")
+            .formatted(former, next));
   }
 }

@@ -7,10 +7,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.data.Record;
@@ -86,10 +87,13 @@ final class Sweep {
     if (!version.position().sweeps().contains(snapshot)) {
       return 0;
     }
-    Set<String> former = formerFeeds(version.position(), snapshot);
+
+    Predicate<String> isSwept = sweptFeeds(version.position(), snapshot);
+    Set<String> endedFeeds = new TreeSet<>();
     var files = new ParquetFiles(version);
     Map<FileScanTask, BitSet> missing = new HashMap<>();
     long covered = 0;
+
     for (FileScanTask task : version.files().values()) {
       BitSet deleted = files.deletedPositions(task);
       var positions = new BitSet();
@@ -101,13 +105,21 @@ final class Sweep {
               && snapshot.covers(String.valueOf(row.getField(Columns.DOC_ID)))) {
             covered++;
             String feed = String.valueOf(row.getField(Columns.FEED));
-            positions.set(position, snapshot.lacks(feed, (Long) row.getField(Columns.SEQ), former));
+            if (feed.equals(snapshot.feed())) {
+              positions.set(position, snapshot.lacks(feed, (Long) row.getField(Columns.SEQ), Set.of()));
+            } else if (!options.feeds().keepsRows()
+                && hasEnded(version.position(), feed, snapshot)) {
+              positions.set(position, isSwept.test(feed));
+              endedFeeds.add(feed);
+            }
           }
           position++;
         }
       }
       missing.put(task, positions);
     }
+    endedFeeds.removeIf(isSwept);
+    reportKeptFeeds(version, snapshot, endedFeeds);
     long count = missing.values().stream().mapToLong(BitSet::cardinality).sum();
     requirePermission(version, snapshot, count, covered);
     RowDelta delta = version.table().newRowDelta();
@@ -118,19 +130,41 @@ final class Sweep {
     return count;
   }
 
-  /** Returns the feeds that the snapshot continues, unless the topic has returned to them. */
-  private Set<String> formerFeeds(Position position, SnapshotCoverage snapshot) {
-    Set<String> feeds =
-        new HashSet<>(options.feeds().keepsRows() ? Set.of() : snapshot.continues());
-    position
-        .spans()
-        .forEach(
-            (feed, span) -> {
-              if (span.lastMillis() > snapshot.millis()) {
-                feeds.remove(feed);
-              }
-            });
-    return feeds;
+  /** Selects the feeds that a snapshot continues, or all if the operator has named its feed. */
+  private Predicate<String> sweptFeeds(Position position, SnapshotCoverage snapshot) {
+    boolean replacesAll =
+        options.feeds().replacingFeeds().contains(snapshot.feed())
+            && isSoleFeed(position, snapshot);
+    return feed -> replacesAll || snapshot.continues().contains(feed);
+  }
+
+  /** Returns false if the topic has returned to a feed after a snapshot. */
+  private static boolean hasEnded(Position position, String feed, SnapshotCoverage snapshot) {
+    FeedSpan span = position.spans().get(feed);
+    return span == null || span.lastMillis() <= snapshot.millis();
+  }
+
+  /** Returns whether the snapshot is of the current feed, which was not partial at its end. */
+  private static boolean isSoleFeed(Position position, SnapshotCoverage snapshot) {
+    return position.feed().equals(snapshot.feed()) && position.feedMillis() >= snapshot.millis();
+  }
+
+  /**
+   * Asks or warns about the rows of feeds that a snapshot does not continue. The {@link FeedRule}
+   * has not asked about them if those feeds were partial.
+   */
+  private void reportKeptFeeds(TableVersion version, SnapshotCoverage snapshot, Set<String> feeds) {
+    if (feeds.isEmpty()) {
+      return;
+    }
+    if (isSoleFeed(version.position(), snapshot)) {
+      throw FeedRule.undecided(version, String.join(" or ", feeds), snapshot.feed());
+    }
+    LOG.warn(
+        "The table {} keeps its rows of the feeds {}, which the snapshot {} does not continue",
+        version.table().name(),
+        feeds,
+        snapshot.id());
   }
 
   private void requirePermission(

@@ -87,23 +87,25 @@ final class Upsert {
     Set<String> erased = search.in(files, before.erased());
     Set<String> erasing = new HashSet<>();
     List<Change.Write> writes = new ArrayList<>();
-    List<Change.Write> markers = new ArrayList<>();
+    // Only its marker shows a feed that has no documents.
+    List<Change.Write> withMarkers = new ArrayList<>();
     List<SnapshotCoverage> sweeps = new ArrayList<>(before.sweeps());
     for (Change change : batch.changes()) {
       if (change.offset() >= before.next(change.partition()) && !erased.contains(change.docId())) {
         if (change instanceof Change.Write write) {
           writes.add(write);
+          withMarkers.add(write);
         } else if (change instanceof Change.SnapshotEnd end) {
           SnapshotCoverage next = end.coverage();
           sweeps.removeIf(next::supersedes);
           sweeps.add(next);
-          markers.add(end.asEvent());
+          withMarkers.add(end.asEvent());
         } else {
           erasing.add(change.docId());
         }
       }
     }
-    Position after = feedRule.advance(advanced, writes, markers).withSweeps(sweeps);
+    Position after = feedRule.advance(advanced, withMarkers).withSweeps(sweeps);
     if (before.spans().isEmpty()) { // An earlier release may have written the rows.
       after =
           after.withSpansReaching(
@@ -175,7 +177,7 @@ final class Upsert {
       TableVersion version, Position after, List<Change.Write> writes) throws IOException {
     Set<String> former = formerFeeds(version.position(), after);
     if (!feedRule.isDecided(after) && !former.isEmpty() && hasRowsOfFeeds(version, former)) {
-      throw undecided(version, String.join(" or ", former), after.feed());
+      throw FeedRule.undecided(version, String.join(" or ", former), after.feed());
     }
     List<Change.Write> accepted = new ArrayList<>();
     for (Change.Write write : writes) {
@@ -184,8 +186,8 @@ final class Upsert {
         accepted.add(write);
       } else if (verdict == FeedRule.Verdict.UNDECIDED) {
         throw write.millis() < after.feedSince()
-            ? undecided(version, write.feed(), after.feed())
-            : undecided(version, after.feed(), write.feed());
+            ? FeedRule.undecided(version, write.feed(), after.feed())
+            : FeedRule.undecided(version, after.feed(), write.feed());
       }
     }
     return accepted;
@@ -199,17 +201,6 @@ final class Upsert {
       feeds.remove(after.feed());
     }
     return feeds;
-  }
-
-  private static UnusableTableException undecided(
-      TableVersion version, String former, String next) {
-    return version.unusable(
-        ("has documents of the feed %s, but its topic continues with the feed %s: the node was"
-                + " replaced, purged or copied back, or has crashed with its machine. No row was"
-                + " removed. To keep the rows, set iceberg.tables.keep-former-feeds=true. To remove"
-                + " them, only if the node has every document that the table should have, add %2$s to"
-                + " iceberg.tables.replacing-feeds. Sources of several nodes need defradb.groups")
-            .formatted(former, next));
   }
 
   private static boolean hasRowsOfFeeds(TableVersion version, Set<String> feeds)
