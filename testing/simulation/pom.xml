@@ -54,6 +54,44 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The source connector reads the simulated hubs through the endpoints of the node. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-node</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>connect-source</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>connect-iceberg</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-json</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>connect-api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>${h2.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm-commons</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

@@ -35,11 +35,23 @@ import io.defradb.simulation.feature.StrayWrites;
 import io.defradb.simulation.feature.UsedDocuments;
 import io.defradb.simulation.feature.WithoutFleet;
 import io.defradb.simulation.feature.Writes;
+import io.defradb.simulation.lake.Compactions;
+import io.defradb.simulation.lake.HubSwitches;
+import io.defradb.simulation.lake.Lake;
+import io.defradb.simulation.lake.Masks;
+import io.defradb.simulation.lake.MorePartitions;
+import io.defradb.simulation.lake.NewTopics;
+import io.defradb.simulation.lake.OffsetChanges;
+import io.defradb.simulation.lake.SourceFilter;
+import io.defradb.simulation.lake.TaskKills;
+import io.defradb.simulation.lake.Truncations;
+import io.defradb.simulation.lake.VersionSwitches;
 import io.defradb.simulation.world.Dice;
 import io.defradb.simulation.world.World;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -81,7 +93,18 @@ enum Catalog {
   DEAD_HUBS(DeadHubs::new, 45, 2),
   REVOCATIONS(Revocations::new, 30, 1),
   REINSTALLATIONS(Reinstallations::new, 30, 1),
-  NEW_LABELS(NewLabels::new, 30, 1);
+  NEW_LABELS(NewLabels::new, 30, 1),
+  LAKE(Lake::new, 80, 12),
+  SOURCE_FILTER(LAKE, SourceFilter::new, 30, 0),
+  TASK_KILLS(LAKE, TaskKills::new, 60, 4),
+  HUB_SWITCHES(LAKE, HubSwitches::new, 50, 1),
+  OFFSET_CHANGES(LAKE, OffsetChanges::new, 45, 2),
+  MORE_PARTITIONS(LAKE, MorePartitions::new, 50, 3),
+  NEW_TOPICS(LAKE, NewTopics::new, 35, 1),
+  COMPACTIONS(LAKE, Compactions::new, 40, 4),
+  TRUNCATIONS(LAKE, Truncations::new, 40, 1),
+  VERSION_SWITCHES(LAKE, VersionSwitches::new, 35, 2),
+  MASKS(LAKE, Masks::new, 30, 1);
 
   /** The share of the seeds that choose the feature. */
   private final int percent;
@@ -89,12 +112,34 @@ enum Catalog {
   /** The relative frequency of its actions. */
   final int weight;
 
-  final BiFunction<World, Dice, Feature> factory;
+  private final Factory factory;
+
+  private interface Factory {
+    Feature create(World world, Dice dice, Map<Catalog, Feature> earlier);
+  }
 
   Catalog(BiFunction<World, Dice, Feature> factory, int percent, int weight) {
+    this((world, dice, earlier) -> factory.apply(world, dice), percent, weight);
+  }
+
+  /** Lists a feature that acts on the lake. */
+  Catalog(Catalog lake, BiFunction<Lake, Dice, Feature> factory, int percent, int weight) {
+    this((world, dice, earlier) -> factory.apply((Lake) earlier.get(lake), dice), percent, weight);
+  }
+
+  Catalog(Factory factory, int percent, int weight) {
     this.factory = factory;
     this.percent = percent;
     this.weight = weight;
+  }
+
+  Feature create(World world, long seed, Map<Catalog, Feature> earlier) {
+    return factory.create(world, new Dice(seed, toString()), earlier);
+  }
+
+  /** Returns whether this is the lake, or one of its features. */
+  boolean isOfLake() {
+    return compareTo(LAKE) >= 0;
   }
 
   /** Returns the features of a seed. Each is chosen independently, unless it does not fit. */
@@ -126,12 +171,13 @@ enum Catalog {
           NEW_FIELDS,
           REVOCATIONS ->
           isFleet;
-      case FORGETTING_HUBS -> earlier.contains(SOURCE);
+      case FORGETTING_HUBS, LAKE -> earlier.contains(SOURCE);
       case MOVES -> hasHistories || !earlier.contains(FILTERS);
       case EVICTIONS, RESTORES -> hasHistories;
       case DEAD_HUBS -> earlier.contains(SEVERAL_HUBS) && hasHistories;
       case JOINS, NARROWER_FLOWS, REINSTALLATIONS, NEW_LABELS -> isFleet && hasHistories;
-      default -> true;
+      case HUB_SWITCHES -> earlier.contains(LAKE) && earlier.contains(SEVERAL_HUBS);
+      default -> !isOfLake() || earlier.contains(LAKE);
     };
   }
 

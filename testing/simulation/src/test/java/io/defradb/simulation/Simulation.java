@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +57,7 @@ final class Simulation {
     this.seed = seed;
     world = new World(seed);
     judge = new Judge(world);
-    chosen.forEach(it -> features.put(it, it.factory.apply(world, new Dice(seed, it.toString()))));
+    chosen.forEach(it -> features.put(it, it.create(world, seed, features)));
   }
 
   static Result run(long seed, Set<Catalog> features) {
@@ -66,6 +67,8 @@ final class Simulation {
       simulation.run();
     } catch (AssertionError | RuntimeException thrown) {
       failure = thrown;
+    } finally {
+      simulation.features.values().forEach(Feature::close);
     }
     Trace trace = simulation.world.trace;
     Set<Catalog> effective = EnumSet.noneOf(Catalog.class);
@@ -89,16 +92,15 @@ final class Simulation {
   private void run() {
     each(Feature::prepare);
     world.trace.as("operator", world::populate);
-    // The steps of omitted features pass idly, so that the other features act at the same times.
-    Set<Catalog> drawn = Catalog.of(seed);
-    drawn.addAll(features.keySet());
-    List<Catalog> lots =
-        drawn.stream().flatMap(it -> Collections.nCopies(it.weight, it).stream()).toList();
+    // The lake has its own steps, so that the other features act at the same times without it.
+    List<Catalog> lots = lots(it -> !it.isOfLake());
+    List<Catalog> lakeLots = lots(Catalog::isOfLake);
     var dice = new Dice(seed, "steps");
+    var lakeDice = new Dice(seed, "steps of the lake");
     for (int i = 0; i < STEPS; i++) {
-      Catalog actor = dice.of(lots);
-      if (features.containsKey(actor)) {
-        world.trace.as(actor.toString(), features.get(actor)::act);
+      act(dice.of(lots));
+      if (!lakeLots.isEmpty() && lakeDice.oneIn(2)) {
+        act(lakeDice.of(lakeLots));
       }
       pass(
           dice.oneIn(2 * STEPS)
@@ -112,6 +114,22 @@ final class Simulation {
     settle();
     judge.compareWithCheck(verdict);
     world.running().forEach(member -> member.node.assertIntact());
+  }
+
+  /** The steps of omitted features pass idly, so that the other features act at the same times. */
+  private List<Catalog> lots(Predicate<Catalog> isIncluded) {
+    Set<Catalog> drawn = Catalog.of(seed);
+    drawn.addAll(features.keySet());
+    return drawn.stream()
+        .filter(isIncluded)
+        .flatMap(it -> Collections.nCopies(it.weight, it).stream())
+        .toList();
+  }
+
+  private void act(Catalog actor) {
+    if (features.containsKey(actor)) {
+      world.trace.as(actor.toString(), features.get(actor)::act);
+    }
   }
 
   private void each(Consumer<Feature> action) {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  *   <li>{@code system.steps} is the number of actions in a run;
  *   <li>{@code system.features} replaces the features of each seed;
  *   <li>{@code system.without} removes some of them;
+ *   <li>{@code system.with} skips the seeds that lack one of these features;
  *   <li>{@code system.shrink=true} removes the features that a failure does not need;
  *   <li>{@code system.patience} is the number of simulated seconds in which a world must settle.
  * </ul>
@@ -46,7 +47,8 @@ class WholeSystemTest {
       throws IOException {
     var meetings = new Meetings();
     List<String> failures = new ArrayList<>();
-    for (int seed : (Iterable<Integer>) seeds()::iterator) {
+    for (int seed :
+        (Iterable<Integer>) seeds().filter(it -> features(it).containsAll(required()))::iterator) {
       Simulation.Result result = Simulation.run(seed, features(seed));
       meetings.add(result.effective());
       if (result.failure() != null) {
@@ -58,7 +60,8 @@ class WholeSystemTest {
     assertThat(failures).isEmpty();
     if (meetings.runs() >= (SEEDS.first() == 1 ? DEFAULT_SEEDS : MANY_RUNS)
         && System.getProperty("system.features") == null
-        && omitted().isEmpty()) {
+        && omitted().isEmpty()
+        && required().isEmpty()) {
       assertThat(meetings.unseen()).as("features without any effect").isEmpty();
     }
   }
@@ -77,6 +80,10 @@ class WholeSystemTest {
     Set<Catalog> features = given == null ? Catalog.of(seed) : Catalog.parse(given);
     features.removeAll(omitted());
     return Catalog.fitting(features);
+  }
+
+  private static Set<Catalog> required() {
+    return Catalog.parse(System.getProperty("system.with", ""));
   }
 
   private static Set<Catalog> omitted() {

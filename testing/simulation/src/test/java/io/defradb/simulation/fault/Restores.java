@@ -51,6 +51,7 @@ public final class Restores implements Feature {
     boolean isCopy = dice.oneIn(3);
     world.trace.note("%s is restored from %s", member, isCopy ? "copied files" : "its backup");
     member.restore(backup.content);
+    member.isCopiedBack = isCopy;
     if (!isCopy) {
       member.node.disk().setFull(false);
       renewFeed(member.node.disk().open(() -> true), backup.feed);

@@ -39,7 +39,7 @@ public final class Evictions implements Feature {
   }
 
   /** Returns whether a running device has applied a write of a document, and now lacks it. */
-  static boolean hasEvicted(World world, Member device, DocId docId) {
+  public static boolean hasEvicted(World world, Member device, DocId docId) {
     return device.copy(docId).isEmpty()
         && !device.journal().erased().contains(docId)
         && world.ledger.writes(docId).stream().anyMatch(write -> device.journal().has(write.cid()));

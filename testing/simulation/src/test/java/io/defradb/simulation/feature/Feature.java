@@ -21,4 +21,7 @@ public interface Feature {
 
   /** Acts once more when the world has settled. The world is then judged again. */
   default void finish() {}
+
+  /** Releases resources after the run, even after a failure. */
+  default void close() {}
 }

@@ -26,8 +26,7 @@ import java.util.stream.Stream;
  * a note to a stranger, and at the end each shows it to the reader if the last decision says so.
  */
 public final class ProtectedDocuments implements Feature {
-  private static final String NOTE = "Note";
-  private static final Principal READER = new Principal("did:key:reader");
+  public static final String NOTE = "Note";
   private static final Principal STRANGER = new Principal("did:key:stranger");
 
   private final World world;
@@ -76,7 +75,7 @@ public final class ProtectedDocuments implements Feature {
     if (last.hub != hub) {
       return;
     }
-    var reader = new DocumentAccess.Relationship(docId.text(), "reader", READER.did());
+    var reader = new DocumentAccess.Relationship(docId.text(), "reader", Applications.READER.did());
     try (Transaction transaction = hub.node.replica().database().begin(false)) {
       CollectionVersion version = transaction.catalog().requireByName(NOTE);
       if (last.isGranted) {
@@ -85,6 +84,9 @@ public final class ProtectedDocuments implements Feature {
         transaction.access().addRelationship(Applications.USER, version, reader);
       }
       transaction.commit();
+    }
+    if (last.isGranted) {
+      world.ledger.addRevocation(docId);
     }
     decisions.put(docId, new Decision(hub, last.first, !last.isGranted));
     world.trace.note(
@@ -118,7 +120,7 @@ public final class ProtectedDocuments implements Feature {
           verdict.fail("an owner cannot read a document", "%s hides %s", member, copy);
         } else if (last != null
             && !last.hub.hasLostDataSince(last.first)
-            && shows(member, copy.docId(), READER) != last.isGranted) {
+            && shows(member, copy.docId(), Applications.READER) != last.isGranted) {
           verdict.fail("a right does not arrive", "%s ignores %s for %s", member, last, copy);
         }
       }

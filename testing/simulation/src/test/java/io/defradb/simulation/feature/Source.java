@@ -45,7 +45,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads a hub's change feed by the protocol of the source connector: a snapshot, then the events
  * after a stored position, with reports of what is delivered. It takes a new snapshot when its feed
- * is gone. The table that the events yield must equal the hub, and no event may come twice.
+ * is gone. The table that the events yield must equal the hub, and no event may come twice. In a
+ * run with a lake, the real connector takes its place.
  */
 public final class Source implements Feature {
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -67,6 +68,9 @@ public final class Source implements Feature {
 
   @Override
   public void observe() {
+    if (world.setup.hasLake) {
+      return;
+    }
     Member hub =
         position != null && position.hub.isActive()
             ? position.hub
@@ -188,6 +192,9 @@ public final class Source implements Feature {
 
   @Override
   public void judge(Verdict verdict) {
+    if (world.setup.hasLake) {
+      return;
+    }
     if (position == null || !position.hub.isActive()) {
       verdict.fail("the source has no feed", "%s", position);
       return;

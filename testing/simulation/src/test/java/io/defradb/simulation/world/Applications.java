@@ -24,6 +24,9 @@ public final class Applications {
   /** The user who makes all writes, and so owns all protected documents. */
   public static final Principal USER = ProtectedNotes.OWNER;
 
+  /** The user who gets and loses access to protected documents, and as whom the source reads. */
+  public static final Principal READER = new Principal("did:key:reader");
+
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Set<ErrorCode> ORDINARY_REJECTIONS =
       EnumSet.of(

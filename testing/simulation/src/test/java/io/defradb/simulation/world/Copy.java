@@ -9,6 +9,7 @@ import io.defradb.document.Value;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.schema.CollectionVersion;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,23 +42,30 @@ public record Copy(
       Transaction transaction, Type type, CollectionVersion version, Map<DocId, Copy> copies) {
     try (DocumentCursor cursor = transaction.documents(Principal.NODE).scan(version, null, true)) {
       for (StoredDocument next = cursor.next(); next != null; next = cursor.next()) {
-        Map<String, Object> values = new TreeMap<>();
-        for (String field : type.fields.keySet()) {
-          Value value =
-              version.indexOf(field) < 0 ? Value.NULL : next.value(version.indexOf(field));
-          if (value instanceof Value.Int number) {
-            values.put(field, number.value());
-          } else if (value instanceof Value.Float64 number) {
-            values.put(field, number.value());
-          } else if (value instanceof Value.Text text) {
-            values.put(field, text.value());
-          }
-        }
+        Map<String, Object> values = values(version, next, type.fields.keySet());
         Set<Cid> heads =
             new TreeSet<>(transaction.commits().tip(version, next.docId()).orElseThrow().heads());
         copies.put(next.docId(), new Copy(type, next.docId(), heads, values, next.isDeleted()));
       }
     }
+  }
+
+  /** Returns the values that a document has in some fields, without nulls. */
+  public static Map<String, Object> values(
+      CollectionVersion version, StoredDocument document, Collection<String> fields) {
+    Map<String, Object> values = new TreeMap<>();
+    for (String field : fields) {
+      Value value =
+          version.indexOf(field) < 0 ? Value.NULL : document.value(version.indexOf(field));
+      if (value instanceof Value.Int number) {
+        values.put(field, number.value());
+      } else if (value instanceof Value.Float64 number) {
+        values.put(field, number.value());
+      } else if (value instanceof Value.Text text) {
+        values.put(field, text.value());
+      }
+    }
+    return values;
   }
 
   public @Nullable Object site() {

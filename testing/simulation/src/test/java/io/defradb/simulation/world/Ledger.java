@@ -28,6 +28,7 @@ public final class Ledger {
   private final Map<Cid, List<Cid>> parents = new HashMap<>();
 
   private final Map<DocId, Set<Member>> erasers = new HashMap<>();
+  private final Set<DocId> revoked = new HashSet<>();
 
   /** Returns the part of a DocID that traces show. */
   public static String brief(DocId docId) {
@@ -52,6 +53,15 @@ public final class Ledger {
   /** Returns whether a member has ordered a document's erasure, even if the order is lost. */
   public boolean wasErased(DocId docId) {
     return erasers.containsKey(docId);
+  }
+
+  /** Notes that the reader has lost its access to a document. */
+  public void addRevocation(DocId docId) {
+    revoked.add(docId);
+  }
+
+  public boolean wasRevoked(DocId docId) {
+    return revoked.contains(docId);
   }
 
   public List<Write> writes() {

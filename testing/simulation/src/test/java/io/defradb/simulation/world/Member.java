@@ -1,6 +1,7 @@
 package io.defradb.simulation.world;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.FeedState;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.db.marker.Eviction;
@@ -13,6 +14,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
+import io.defradb.storage.KeyValueStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +43,9 @@ public final class Member {
   public final List<String> sites = new ArrayList<>();
 
   public final TakenByRestores taken = new TakenByRestores();
+
+  /** Whether its files were copied back, and the lake has not dealt with its reused feed yet. */
+  public boolean isCopiedBack;
 
   private final World world;
   private final Set<Cid> everApplied = new HashSet<>();
@@ -204,6 +209,15 @@ public final class Member {
   private void rollBack(Journal earlier, Duration since) {
     journal = earlier;
     losses.add(new Loss(since, world.now()));
+  }
+
+  /** Restarts the running node after {@code defradb renew-feed}. */
+  public void renewFeed() {
+    node.replica().database().sync();
+    kill();
+    node.disk().setFull(false);
+    node.disk().open(() -> true).write(FeedState.renewal(), KeyValueStore.Durability.SYNC);
+    start();
   }
 
   public boolean wasRestoredSince(Duration time) {

@@ -32,6 +32,9 @@ public final class Setup {
   /** Whether hubs cut what the source connector has delivered, and evict such readings. */
   public boolean areHubsForgetting;
 
+  /** Whether the real connectors read a hub. */
+  public boolean hasLake;
+
   Setup() {
     add("Reading", Flow.UP).fields.put(Type.STATE, "Int @index");
     add("Task", Flow.BOTH);
