@@ -112,6 +112,16 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenASeedWithALake_whenRunAgain_thenTheSameHappens() {
+    Set<Catalog> features =
+        Catalog.parse("source,writes,lake,task_kills,offset_changes,more_partitions,truncations");
+    Simulation.Result first = Simulation.run(2, features);
+
+    assertThat(first.failure()).isNull();
+    assertThat(Simulation.run(2, features).trace()).isEqualTo(first.trace());
+  }
+
+  @Test
   void givenHubsThatForget_whenAnOldCommitIsRepeatedDuringAReturn_thenNoOlderStateStays() {
     Simulation.Result result =
         Simulation.run(
