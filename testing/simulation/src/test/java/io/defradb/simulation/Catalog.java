@@ -100,9 +100,9 @@ enum Catalog {
   HUB_SWITCHES(LAKE, HubSwitches::new, 50, 1),
   OFFSET_CHANGES(LAKE, OffsetChanges::new, 45, 2),
   MORE_PARTITIONS(LAKE, MorePartitions::new, 50, 3),
-  NEW_TOPICS(LAKE, NewTopics::new, 35, 1),
+  NEW_TOPICS(LAKE, NewTopics::new, 50, 2),
   COMPACTIONS(LAKE, Compactions::new, 40, 4),
-  TRUNCATIONS(LAKE, Truncations::new, 40, 1),
+  TRUNCATIONS(LAKE, Truncations::new, 60, 2),
   VERSION_SWITCHES(LAKE, VersionSwitches::new, 35, 2),
   MASKS(LAKE, Masks::new, 30, 1);
 

@@ -25,7 +25,7 @@ final class Incidents {
   boolean wereOffsetsDeleted;
   boolean wereOffsetsMovedBack;
   boolean wasStockTruncated;
-  boolean wasStockDropped;
+
   boolean wasMaskChanged;
 
   /** Whether the source has had to derive a feed ID, which makes its feed partial. */

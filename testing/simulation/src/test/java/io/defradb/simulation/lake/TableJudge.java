@@ -278,7 +278,6 @@ final class TableJudge {
     return !canBeComplete()
         || incidents.keepsUnsweptRows
         || (incidents.keepsFormerFeeds && !isOfThisFeed)
-        || (isStock() && incidents.wasStockTruncated && incidents.wasStockDropped)
         || (!continues(hub, row.feed()) && (isPartial(hub) || incidents.wasCopyUnannounced));
   }
 

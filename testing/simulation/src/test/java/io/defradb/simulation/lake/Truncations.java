@@ -30,7 +30,7 @@ public record Truncations(Lake lake, Dice dice) implements Feature {
       new CollectionEditor().remove(transaction, Principal.NODE, List.of(Stock.NAME), true);
       transaction.commit();
     }
-    lake.incidents.wasStockDropped = true;
+
     lake.world.trace.note("%s drops %s", lake.hub(), Stock.NAME);
   }
 }
