@@ -90,4 +90,30 @@ class ErasureTest extends LakeFixture {
     assertThat(lake.content()).doesNotContain("secret");
     assertThat(lake.users()).containsExactly("b Bob 1");
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3, 4})
+  void givenAnotherExpiry_whenItCollidesWithACommitOfAnErasure_thenNothingFails(int earlierCommits)
+      throws Exception {
+    TestTask task = lake.start().open(topic, 0, 1);
+    topic.put("a", "secret", 1);
+    topic.put("b", "Bob", 1);
+    task.drain();
+
+    topic.erase("a");
+    afterCommits(
+        earlierCommits,
+        () -> lake.table().expireSnapshots().expireOlderThan(Long.MAX_VALUE).commit());
+    task.drain();
+
+    assertThat(metric("TotalNumberOfRetries")).isZero();
+    assertThat(metric("TotalNumberOfPurges")).isOne();
+    assertThat(lake.content()).doesNotContain("secret");
+    assertThat(lake.users()).containsExactly("b Bob 1");
+  }
+
+  /** Runs an action just before a commit, once some others have passed. */
+  private static void afterCommits(int count, Runnable action) {
+    TestLake.before(".metadata.json", count == 0 ? action : () -> afterCommits(count - 1, action));
+  }
 }

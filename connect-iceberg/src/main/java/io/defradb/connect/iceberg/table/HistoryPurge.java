@@ -53,13 +53,7 @@ final class HistoryPurge {
           reason.get() + ". Its earlier files still have erased values. " + confirmation(clean));
     }
     long firstKept = clean.table().currentSnapshot().sequenceNumber();
-    ExpireSnapshots expiry = commits.live().expireSnapshots().expireOlderThan(0);
-    for (Snapshot snapshot : clean.table().snapshots()) {
-      if (snapshot.sequenceNumber() < firstKept) {
-        expiry.expireSnapshotId(snapshot.snapshotId());
-      }
-    }
-    expiry.commit();
+    commits.retry(version -> expireBefore(version, firstKept));
     List<String> remaining;
     try {
       remaining = orphans.run().withErasedValues();
@@ -81,6 +75,18 @@ final class HistoryPurge {
                   confirmation(clean)));
     }
     commits.update(position -> position.withPurged(clean.position().erasedCount()));
+  }
+
+  /** Plans on one version, because Iceberg can fail for snapshots that have expired meanwhile. */
+  private static TableVersion expireBefore(TableVersion version, long sequenceNumber) {
+    ExpireSnapshots expiry = version.table().expireSnapshots().expireOlderThan(0);
+    for (Snapshot snapshot : version.table().snapshots()) {
+      if (snapshot.sequenceNumber() < sequenceNumber) {
+        expiry.expireSnapshotId(snapshot.snapshotId());
+      }
+    }
+    expiry.commit();
+    return version;
   }
 
   private static String confirmation(TableVersion version) {
