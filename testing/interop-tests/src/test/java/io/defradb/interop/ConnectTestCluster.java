@@ -2,22 +2,14 @@ package io.defradb.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.defradb.testing.BrokerSettings;
 import io.defradb.testing.FreePorts;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import kafka.server.KafkaConfig;
-import kafka.server.KafkaRaftServer;
-import kafka.tools.StorageTool;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.cli.ConnectStandalone;
 import org.apache.kafka.connect.runtime.Connect;
 import org.apache.kafka.connect.runtime.ConnectorConfig;
@@ -40,27 +32,17 @@ final class ConnectTestCluster implements AutoCloseable {
 
   private static final long PATIENCE_SECONDS = 180;
 
-  private final String address;
-  private final KafkaRaftServer broker;
+  private final KafkaBroker broker;
   private final Connect<StandaloneHerder> worker;
 
   ConnectTestCluster(Path folder) throws IOException {
-    var settings = BrokerSettings.in(folder);
-    address = settings.address();
-    String[] format = {
-      "format", "--cluster-id", "ZGVmcmFkYi1pbnRlcm9wLTA", "--config", settings.write().toString()
-    };
-    var output = new ByteArrayOutputStream();
-    int code = StorageTool.execute(format, new PrintStream(output, true, StandardCharsets.UTF_8));
-    assertThat(code).as(output.toString(StandardCharsets.UTF_8)).isZero();
-    broker = new KafkaRaftServer(KafkaConfig.fromProps(settings.properties()), Time.SYSTEM);
-    broker.startup();
+    broker = new KafkaBroker(folder);
     worker = new ConnectStandalone("-").startConnect(workerSettings(folder, FreePorts.next()));
   }
 
   /** Returns {@code host:port} of the broker. */
   String address() {
-    return address;
+    return broker.address();
   }
 
   /** Returns the converter of keys or values that a connector with these settings would get. */
@@ -100,7 +82,7 @@ final class ConnectTestCluster implements AutoCloseable {
 
   private Map<String, String> workerSettings(Path folder, int port) {
     Map<String, String> settings = new HashMap<>();
-    settings.put("bootstrap.servers", address);
+    settings.put("bootstrap.servers", broker.address());
     settings.put("listeners", "http://127.0.0.1:" + port);
     settings.put("key.converter", "org.apache.kafka.connect.json.JsonConverter");
     settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
@@ -115,7 +97,6 @@ final class ConnectTestCluster implements AutoCloseable {
   public void close() {
     worker.stop();
     worker.awaitStop();
-    broker.shutdown();
-    broker.awaitShutdown();
+    broker.close();
   }
 }

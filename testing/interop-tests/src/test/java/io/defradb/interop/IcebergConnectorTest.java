@@ -2,7 +2,6 @@ package io.defradb.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -23,7 +22,6 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import org.apache.iceberg.CatalogUtil;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.Catalog;
@@ -52,8 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class IcebergConnectorTest {
-  private static final Path HOME =
-      Path.of(System.getProperty("defradb.home", "../..")).toAbsolutePath().normalize();
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final TableIdentifier CUSTOMERS = TableIdentifier.of("lake", "customer");
   private static final TableIdentifier TYPES = TableIdentifier.of("lake", "typed");
@@ -97,9 +93,7 @@ class IcebergConnectorTest {
   @Timeout(value = 1, unit = TimeUnit.HOURS) // twenty kills can take longer than the default
   void givenKillsAPatchAndAnErasure_whenTheTablesAreRead_thenThreeReadersEqualTheNode()
       throws Exception {
-    boolean isInstalled =
-        Files.isExecutable(SeaweedServer.PROGRAM) && Files.isExecutable(IcebergReaders.PYTHON);
-    assumeTrue(isInstalled, "needs SeaweedFS, PyIceberg and DuckDB: run .ci/install");
+    IcebergReaders.assumeInstalled();
     Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
     try (var s3 = new SeaweedServer(place("s3"));
         var postgres = new PostgresServer(place("postgres"));
@@ -119,11 +113,11 @@ class IcebergConnectorTest {
       Map<String, String> jdbc = jdbcSink(s3, postgres);
       jdbc.putAll(avro.converters());
       Map<String, String> rest = restSink(s3);
-      Catalog jdbcCatalog = catalog(jdbc);
-      Catalog restCatalog = catalog(rest);
+      Catalog jdbcCatalog = IcebergSample.catalog(jdbc);
+      Catalog restCatalog = IcebergSample.catalog(rest);
       jdbcCatalog.tableExists(CUSTOMERS);
       try (var worker =
-          new WorkerProcess(HOME, place("worker"), cluster.address(), withSecretsInAFile(jdbc))) {
+          WorkerProcess.standalone(place("worker"), cluster.address(), withSecretsInAFile(jdbc))) {
         int kills = Integer.getInteger("iceberg.kills", 1);
         for (int kill = 0; kill < kills; kill++) {
           changeUntilCommits(client, jdbcCatalog, worker);
@@ -362,24 +356,9 @@ class IcebergConnectorTest {
     }
   }
 
-  private static Map<String, String> sample(SeaweedServer s3) throws IOException {
-    Map<String, String> settings = new HashMap<>();
-    JSON.readTree(HOME.resolve("config/connect/iceberg-sink.json").toFile())
-        .path("config")
-        .properties()
-        .forEach(setting -> settings.put(setting.getKey(), setting.getValue().asText()));
-    settings.put("name", "iceberg");
-    settings.put("iceberg.catalog.s3.endpoint", s3.s3Address());
-    settings.put("iceberg.catalog.s3.secret-access-key", SeaweedServer.SECRET);
-    return settings;
-  }
-
   private static Map<String, String> jdbcSink(SeaweedServer s3, PostgresServer postgres)
       throws IOException {
-    Map<String, String> settings = sample(s3);
-    settings.put("iceberg.catalog.uri", "jdbc:postgresql://127.0.0.1:" + postgres.port() + "/lake");
-    settings.put("iceberg.catalog.jdbc.user", "postgres");
-    settings.put("iceberg.catalog.jdbc.password", "unchecked");
+    Map<String, String> settings = IcebergSample.settings(s3, postgres);
     settings.put("iceberg.table.lake.customer.partition-by", "state, month(seen)");
     settings.put("iceberg.control.commit.interval-ms", "0");
     settings.put("consumer.override.session.timeout.ms", "6000");
@@ -388,7 +367,7 @@ class IcebergConnectorTest {
   }
 
   private static Map<String, String> restSink(SeaweedServer s3) throws IOException {
-    Map<String, String> settings = sample(s3);
+    Map<String, String> settings = IcebergSample.settings(s3);
     settings.keySet().removeIf(name -> name.startsWith("iceberg.catalog.jdbc."));
     settings.put("tasks.max", "1");
     settings.put("topics.regex", "json\\.Customer");
@@ -412,18 +391,6 @@ class IcebergConnectorTest {
     Map<String, String> settings = new HashMap<>(sink);
     settings.put("iceberg.catalog.s3.secret-access-key", "${file:" + file + ":secret}");
     return settings;
-  }
-
-  private static Catalog catalog(Map<String, String> sink) {
-    Map<String, String> properties =
-        new HashMap<>(Map.of("io-impl", "org.apache.iceberg.aws.s3.S3FileIO"));
-    sink.forEach(
-        (name, value) -> {
-          if (name.startsWith("iceberg.catalog.")) {
-            properties.put(name.substring("iceberg.catalog.".length()), value);
-          }
-        });
-    return CatalogUtil.buildIcebergCatalog("iceberg", properties, null);
   }
 
   private Path place(String name) throws IOException {

@@ -1,6 +1,7 @@
 package io.defradb.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -27,8 +28,8 @@ import org.apache.iceberg.io.SupportsPrefixOperations;
 import org.apache.iceberg.parquet.Parquet;
 
 /** Reads Iceberg tables with three independent programs. Rows are maps of strings. */
-final class IcebergReaders {
-  static final Path PYTHON =
+public final class IcebergReaders {
+  private static final Path PYTHON =
       Path.of(
           System.getProperty(
               "iceberg.python",
@@ -36,7 +37,14 @@ final class IcebergReaders {
 
   private IcebergReaders() {}
 
-  static List<Map<String, String>> byJava(Table table) throws IOException {
+  /** Skips the test unless the readers and their S3 server are installed. */
+  public static void assumeInstalled() {
+    assumeTrue(
+        Files.isExecutable(SeaweedServer.PROGRAM) && Files.isExecutable(PYTHON),
+        "needs SeaweedFS, PyIceberg and DuckDB: run .ci/install");
+  }
+
+  public static List<Map<String, String>> byJava(Table table) throws IOException {
     List<Map<String, String>> rows = new ArrayList<>();
     try (CloseableIterable<Record> records = IcebergGenerics.read(table).build()) {
       for (Record record : records) {
@@ -53,24 +61,36 @@ final class IcebergReaders {
   }
 
   /** Returns the rows of each table by the names of the readers PyIceberg and DuckDB. */
-  static List<Map<String, List<Map<String, String>>>> byPython(
+  public static List<Map<String, List<Map<String, String>>>> byPython(
       List<Table> tables, SeaweedServer s3, Path folder) throws Exception {
     List<String> locations =
         tables.stream()
             .map(
                 table -> ((HasTableOperations) table).operations().current().metadataFileLocation())
             .toList();
+    Map<String, Map<String, List<Map<String, String>>>> rows =
+        new ObjectMapper()
+            .readValue(runPython("read.py", s3, locations, folder), new TypeReference<>() {});
+    return locations.stream().map(rows::get).toList();
+  }
+
+  /**
+   * Runs a script with the address and the keys of S3 and more arguments, and returns its output.
+   */
+  public static String runPython(
+      String script, SeaweedServer s3, List<String> arguments, Path folder)
+      throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(
             List.of(
                 PYTHON.toString(),
-                "src/test/resources/iceberg/read.py",
+                "src/test/resources/iceberg/" + script,
                 s3.s3Address(),
                 SeaweedServer.KEY,
                 SeaweedServer.SECRET));
-    command.addAll(locations);
-    Path output = folder.resolve("rows.json");
-    Path errors = folder.resolve("readers.log");
+    command.addAll(arguments);
+    Path output = folder.resolve("python.out");
+    Path errors = folder.resolve("python.log");
     var builder =
         new ProcessBuilder(command).redirectOutput(output.toFile()).redirectError(errors.toFile());
     builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
@@ -80,21 +100,19 @@ final class IcebergReaders {
         .removeIf(name -> name.toLowerCase(Locale.ROOT).endsWith("_proxy"));
     Process process = builder.start();
     try {
-      assertThat(process.waitFor(5, TimeUnit.MINUTES)).as("the readers exit").isTrue();
+      assertThat(process.waitFor(5, TimeUnit.MINUTES)).as("%s exits", script).isTrue();
       assertThat(process.exitValue()).as(Files.readString(errors)).isZero();
     } finally {
       process.destroyForcibly();
     }
-    Map<String, Map<String, List<Map<String, String>>>> rows =
-        new ObjectMapper().readValue(output.toFile(), new TypeReference<>() {});
-    return locations.stream().map(rows::get).toList();
+    return Files.readString(output);
   }
 
   /**
    * Returns a column's values in all Parquet files in a table's folder, whether it uses them or
    * not.
    */
-  static Set<String> inAllFiles(Table table, String column) throws IOException {
+  public static Set<String> inAllFiles(Table table, String column) throws IOException {
     Schema columns = table.schema().select(column);
     Set<String> values = new HashSet<>();
     for (FileInfo file :

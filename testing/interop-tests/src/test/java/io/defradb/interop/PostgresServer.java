@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A PostgreSQL server with logical decoding, on a loopback port, that trusts every client. */
-final class PostgresServer implements AutoCloseable {
+public final class PostgresServer implements AutoCloseable {
   private static final Path DEBIAN = Path.of("/usr/lib/postgresql");
 
   /** PostgreSQL refuses to run as root. */
@@ -38,7 +38,7 @@ final class PostgresServer implements AutoCloseable {
    *
    * @param folder empty, in a folder that every user can enter
    */
-  PostgresServer(Path folder) throws IOException {
+  public PostgresServer(Path folder) throws IOException {
     Optional<Path> found = programs();
     assumeTrue(found.isPresent(), "needs PostgreSQL in " + DEBIAN + " or on the PATH");
     this.programs = found.orElseThrow();
@@ -78,12 +78,12 @@ final class PostgresServer implements AutoCloseable {
     return folders.stream().filter(it -> Files.isExecutable(it.resolve("initdb"))).findFirst();
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 
   /** Creates a database, and returns a connection to it whose time zone is UTC. */
-  Connection create(String database) throws SQLException {
+  public Connection create(String database) throws SQLException {
     try (Connection first = connect("postgres")) {
       execute(first, "CREATE DATABASE " + database);
     }

@@ -21,7 +21,7 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
 /** SeaweedFS on loopback ports, as an S3 server and an Iceberg REST catalog. */
-final class SeaweedServer implements AutoCloseable {
+public final class SeaweedServer implements AutoCloseable {
   static final Path PROGRAM =
       Path.of(
           System.getProperty(
@@ -40,7 +40,7 @@ final class SeaweedServer implements AutoCloseable {
   private final Process process;
 
   /** Starts the server without waiting for it. */
-  SeaweedServer(Path folder) throws IOException {
+  public SeaweedServer(Path folder) throws IOException {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -81,7 +81,7 @@ final class SeaweedServer implements AutoCloseable {
   }
 
   /** Creates a plain bucket and a bucket of the catalog, once the server can store objects. */
-  void createBuckets(String plain, String ofCatalog) throws Exception {
+  public void createBuckets(String plain, String ofCatalog) throws Exception {
     await()
         .atMost(Duration.ofMinutes(3))
         .ignoreExceptions()
