@@ -53,6 +53,20 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Tests run this command as a process, so it must be built first. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-compare</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <!-- Only for the order: this module is built last, and the brokers of the two never run at once. -->
       <groupId>io.defradb</groupId>
       <artifactId>system-tests</artifactId>

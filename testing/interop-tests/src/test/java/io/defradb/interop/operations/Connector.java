@@ -31,6 +31,10 @@ final class Connector {
     this.settings = new HashMap<>(settings);
   }
 
+  String url() {
+    return url;
+  }
+
   Map<String, String> settings() {
     return Map.copyOf(settings);
   }

@@ -29,6 +29,9 @@ final class Judge {
   private boolean isRestored;
   private int judgedLogLength;
 
+  /** The number of a table's rows that equal their documents, and the DocIDs of its other rows. */
+  record Outcome(int equal, Set<String> surplus) {}
+
   Judge(Stack stack, Schemas schemas) {
     this.stack = stack;
     this.schemas = schemas;
@@ -39,7 +42,7 @@ final class Judge {
     isRestored = true;
   }
 
-  /** Notes that the operator has had all rows of former feeds removed. */
+  /** Notes that the operator has had all kept rows removed. */
   void expectNoKeptRows() {
     keptRows.clear();
   }
@@ -79,22 +82,25 @@ final class Judge {
   }
 
   /** Asserts that PyIceberg and DuckDB equal the node, after {@link #assertEqual} has passed. */
-  void assertOtherReadersEqual() throws Exception {
+  Map<Dataset, Outcome> assertOtherReadersEqual() throws Exception {
+    Map<Dataset, Outcome> outcomes = new EnumMap<>(Dataset.class);
     for (var table : stack.tables().readByPython().entrySet()) {
       Dataset dataset = table.getKey();
       Rows node = readNode(dataset);
       assertThat(table.getValue()).containsOnlyKeys("PyIceberg", "DuckDB");
-      table
-          .getValue()
-          .forEach(
-              (reader, rows) ->
-                  assertThat(rows.differencesFrom(node, keptRows(dataset)))
-                      .as("%s in %s", dataset, reader)
-                      .isEmpty());
-      System.out.printf(
-          "%s: %d documents, %d kept rows%n",
-          dataset, node.byDocId().size(), keptRows(dataset).size());
+      for (var reader : table.getValue().entrySet()) {
+        Rows rows = reader.getValue();
+        assertThat(rows.differencesFrom(node, keptRows(dataset)))
+            .as("%s in %s", dataset, reader.getKey())
+            .isEmpty();
+        assertThat(rows.absentFrom(node))
+            .as("%s in %s", dataset, reader.getKey())
+            .isEqualTo(keptRows(dataset));
+      }
+      outcomes.put(dataset, new Outcome(node.byDocId().size(), keptRows(dataset)));
     }
+    System.out.println("  the readers agree: " + outcomes);
+    return outcomes;
   }
 
   /** Asserts that no file of a table has one of these names, whether the table uses it or not. */

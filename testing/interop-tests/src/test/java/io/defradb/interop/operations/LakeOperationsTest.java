@@ -42,7 +42,7 @@ class LakeOperationsTest {
     Stack.run(folder, seed % 2 != 0, stack -> run(Scene.on(stack, new Random(seed))));
   }
 
-  private static void run(Scene scene) throws Exception {
+  private void run(Scene scene) throws Exception {
     Map<String, Operation> operations = new TreeMap<>(new NodeOperations(scene).byName());
     operations.putAll(new KafkaOperations(scene).byName());
     operations.putAll(new CollectionOperations(scene).byName());
@@ -81,8 +81,16 @@ class LakeOperationsTest {
     return plan.subList(0, count);
   }
 
-  private static void audit(Scene scene) throws Exception {
-    scene.judge().assertOtherReadersEqual();
+  private void audit(Scene scene) throws Exception {
+    var compare = new CompareProgram(scene.stack(), folder.resolve("compare"));
+    Map<Dataset, Judge.Outcome> outcomes = scene.judge().assertOtherReadersEqual();
+    compare.assertAgrees(outcomes);
+    if (outcomes.values().stream().anyMatch(it -> !it.surplus().isEmpty())) {
+      compare.repair();
+      scene.judge().expectNoKeptRows();
+      scene.operator().awaitEquality();
+      compare.assertAgrees(scene.judge().assertOtherReadersEqual());
+    }
     // A file that another task was writing during an erasure stays for an hour, or until a start.
     scene.stack().sink().restart();
     scene.operator().watchUntil(() -> scene.judge().assertErased(scene.workload().erasedNames()));
