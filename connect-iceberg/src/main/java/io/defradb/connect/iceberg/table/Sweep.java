@@ -106,7 +106,8 @@ final class Sweep {
             covered++;
             String feed = String.valueOf(row.getField(Columns.FEED));
             if (feed.equals(snapshot.feed())) {
-              positions.set(position, snapshot.lacks(feed, (Long) row.getField(Columns.SEQ), Set.of()));
+              positions.set(
+                  position, snapshot.lacks(feed, (Long) row.getField(Columns.SEQ), Set.of()));
             } else if (!options.feeds().keepsRows()
                 && hasEnded(version.position(), feed, snapshot)) {
               positions.set(position, isSwept.test(feed));

@@ -79,7 +79,9 @@ final class HubApi implements QuerySupervisor {
 
   private Response dispatch(HttpRequest request, SimulatedNode node) {
     List<Endpoint> endpoints =
-        new ArrayList<>(ChangesEndpoints.all(node.feed(), new GraphqlParser(), machine));
+        new ArrayList<>(
+            ChangesEndpoints.all(
+                node.feed(), node.replica().database(), new GraphqlParser(), machine));
     endpoints.addAll(CollectionEndpoints.all(new CollectionEditor(), null));
     var api =
         new HttpApi(
