@@ -71,7 +71,9 @@ record FilteredScope(
 
   @Override
   public boolean wasNeverShared(DocId docId) {
-    return past(docId).filter(it -> Departures.wasNeverInside(it, test)).isPresent();
+    return past(docId)
+        .filter(it -> Departures.wasNeverInside(it.includingBareKey(), test))
+        .isPresent();
   }
 
   private Optional<PastDocument> past(DocId docId) {

@@ -3,7 +3,6 @@ package io.defradb.replication.gate.scope;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.multiformats.Cid;
@@ -26,6 +25,7 @@ final class PastDocument {
   private final Map<String, List<Cid>> heads = new HashMap<>();
 
   private long before = Long.MAX_VALUE;
+  private boolean includesBareKey;
 
   PastDocument(Transaction transaction, CollectionVersion collection, StoredDocument current) {
     this.transaction = transaction;
@@ -35,6 +35,12 @@ final class PastDocument {
         .filter(found -> found.collectionId().equals(collection.collectionId()))
         .flatMap(found -> found.fields().stream())
         .forEach(field -> heads.put(field.fieldName(), field.heads()));
+  }
+
+  /** Also shows the state between the commits of a creation, which earlier releases have shared. */
+  PastDocument includingBareKey() {
+    includesBareKey = true;
+    return this;
   }
 
   DocId docId() {
@@ -80,7 +86,8 @@ final class PastDocument {
     return transaction
         .log()
         .entry(seq)
-        .filter(entry -> entry.op() != LogEntry.Op.CREATE && !completesCreation(entry))
+        .filter(entry -> entry.op() != LogEntry.Op.CREATE)
+        .filter(entry -> includesBareKey || !completesCreation(entry) || !hasUnsetField())
         .isPresent();
   }
 
@@ -98,11 +105,16 @@ final class PastDocument {
       return false;
     }
     if (parent.op() == LogEntry.Op.CREATE) { // a sink needs no declared key
-      return collection.identity().hasKey() || parent.origin() instanceof Origin.Ingest;
+      return collection.identity().hasKey() || parent.signer() == null;
     }
     return parent.signer() == null
         && parent.fields().stream().allMatch(this::isCounter)
         && completesCreation(parent);
+  }
+
+  private boolean hasUnsetField() {
+    fields.values().forEach(field -> field.rewindBefore(before));
+    return fields.values().stream().anyMatch(field -> field.lastChange() == 0);
   }
 
   private boolean isCounter(String name) {
