@@ -6,6 +6,7 @@ import io.defradb.db.Database;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
@@ -13,6 +14,8 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.GroupFlows;
 import io.defradb.fleet.hub.Registry;
@@ -63,11 +66,36 @@ final class OtherGroupWrites {
     var flows = new GroupFlows(description, group, joined);
     Map<String, GroupFlows.Filters> filters = new HashMap<>();
     description.collections().forEach(name -> filters.put(name, flows.down(name)));
-    filters.forEach(this::resolve);
-    filters.values().removeIf(it -> it.others().isEmpty());
-    boolean hasMore = !filters.isEmpty();
-    for (int i = 0; i < BATCHES_MAX && hasMore; i++) {
-      hasMore = examineBatch(filters);
+    try {
+      filters.forEach(this::resolve);
+      recountIfNoneIsNamed();
+      filters.values().removeIf(it -> it.others().isEmpty());
+      boolean hasMore = !filters.isEmpty();
+      for (int i = 0; i < BATCHES_MAX && hasMore; i++) {
+        hasMore = examineBatch(filters);
+      }
+    } catch (DefraException failure) {
+      if (failure.code() != ErrorCode.STORAGE_FULL) { // the status has the full disk
+        throw failure;
+      }
+    }
+  }
+
+  /** Examines the whole log again when an entry has only documents that it cannot name. */
+  private void recountIfNoneIsNamed() {
+    List<AccountEntry> entries =
+        database.read(it -> new AccountStore(it).entries()).stream()
+            .filter(entry -> entry.reason().equals(Reason.OTHER_GROUP.label()))
+            .toList();
+    if (entries.stream().anyMatch(entry -> entry.samples().isEmpty())) {
+      ConflictRetry.OWN.commit(
+          database,
+          it -> {
+            for (AccountEntry entry : entries) {
+              new AccountStore(it).replace(Reason.OTHER_GROUP, entry.collection(), 0, List.of());
+            }
+            it.local().delete(Space.ACCOUNT, POSITION);
+          });
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberStatus.State;
@@ -13,6 +14,7 @@ import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** A hub writes documents that flow down to the devices of another group. */
@@ -22,7 +24,7 @@ class OtherGroupTest {
       name: plants
       hubs: [{name: hub-a}, {name: hub-b, group: south}]
       groups: {south: {site: south}, default: {}}
-      schema: "type Order { site: String } type Manual { site: String }"
+      schema: "type Order { site: String n: Int } type Manual { site: String }"
       flows:
         - {collection: Order, direction: down, filter: "site = ${label.site}"}
         - {collection: Manual, direction: down}
@@ -60,6 +62,23 @@ class OtherGroupTest {
     fleet.awaitState(hub, "hub-b", State.FAILING);
     assertThat(southHub.replication().account().entries())
         .containsExactly(AccountEntry.of(Reason.OTHER_GROUP, "Order", 1, List.of(stray)));
+  }
+
+  @Test
+  void givenMoreWritesThanAnEntryNames_whenAllAreDeleted_thenTheEntryEnds() {
+    List<DocId> strays =
+        IntStream.rangeClosed(0, AccountStore.NAMED_MAX)
+            .mapToObj(
+                n ->
+                    hub.replica()
+                        .create(
+                            "Order", "{\"site\":\"south\",\"n\":" + n + "}", EncryptionChoice.NONE))
+            .toList();
+    fleet.awaitState(hub, "hub-a", State.FAILING);
+
+    strays.forEach(docId -> hub.replica().delete("Order", docId));
+
+    fleet.awaitState(hub, "hub-a", State.OK);
   }
 
   @Test
