@@ -767,6 +767,9 @@ class FleetCheckTest {
                 .account()
                 .entries()
                 .contains(AccountEntry.of(Reason.HIDDEN_BY_OWN_CHANGE, NOTE, 1, List.of(docId))));
+    fleet.run(Duration.ofMinutes(5));
+    hub.replica().update(NOTE, docId, "{\"site\":\"north\"}");
+    settle();
     assertThat(report(repair(), "panel").findings())
         .singleElement()
         .matches(it -> it.kind() == CheckReport.Kind.UNAPPLIED && it.docId().equals(docId.text()));

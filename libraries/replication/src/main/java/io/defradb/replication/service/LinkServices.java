@@ -66,7 +66,7 @@ public final class LinkServices {
     pushing = new PushingServices(context, transport, receiving);
     checking = new CheckingServices(context, transport, receiving, pushing);
     accounting = new Accounting(context.database(), transport.filters, context.clock());
-    accounting.onWithheldChanged(checking.selfChecks::checkSoon);
+    accounting.onWithheldChanged(checking.selfChecks::checkAfterConflict);
     pushing.replicators.beforeChange(accounting::noteDelivered);
     context.database().useDeliveryProgress(accounting);
   }

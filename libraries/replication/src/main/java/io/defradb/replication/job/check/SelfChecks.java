@@ -61,6 +61,9 @@ public final class SelfChecks implements ConnectionListener {
   /** Naming a document takes about 60 bytes, so checks add under 2 kB per hour to a link. */
   private static final Duration PAUSE_PER_DOCUMENT = Duration.ofMinutes(2);
 
+  /** A peer that keeps changing a withheld document causes at most one check in this time. */
+  private static final Duration CONFLICT_PAUSE = Duration.ofMinutes(15);
+
   private static final int PEERS_MAX = 1024;
 
   private final CheckContext context;
@@ -73,6 +76,7 @@ public final class SelfChecks implements ConnectionListener {
   private final Map<PeerId, Task> tasks = new HashMap<>();
 
   private final Map<PeerId, Schedule> schedules = new LruMap<>(PEERS_MAX);
+  private final Map<PeerId, Long> conflictNanos = new LruMap<>(PEERS_MAX);
 
   /**
    * The plan for a peer, which outlasts its connections.
@@ -138,6 +142,15 @@ public final class SelfChecks implements ConnectionListener {
       schedules.put(peer, new Schedule(last.scanTime, last.burden, now() + pause.toNanos()));
     }
     task.request(pause);
+  }
+
+  /** Brings a check forward, because a withheld write may hide a change that a peer has sent. */
+  public synchronized void checkAfterConflict(PeerId peer) {
+    Long last = conflictNanos.get(peer);
+    if (last == null || now() - last >= CONFLICT_PAUSE.toNanos()) {
+      conflictNanos.put(peer, now());
+      checkSoon(peer);
+    }
   }
 
   private CompletionStage<Outcome> run(PeerId peer, AtomicInteger postponements) {

@@ -3,6 +3,7 @@ package io.defradb.replication.job.check;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.OwnCommits;
+import io.defradb.db.log.Conflict;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.libp2p.peer.PeerId;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the documents that differ between this node and a peer because only one of the nodes shows
@@ -68,20 +70,38 @@ record UnappliedChanges(Transaction transaction, CollectionVersion collection, b
   }
 
   /**
-   * Returns whether a received head has lost against an own commit that the peer will not get.
+   * Returns whether a received change has lost against an own commit that the peer will not get.
    *
    * @param shared the heads that the peer has
    */
   boolean areHiddenByOwn(DocId docId, List<Cid> shared, PeerId peer) {
     var problems = new CommitProblems(transaction, collection);
     CommitReader commits = transaction.commits();
-    return shared.stream()
-        .filter(head -> commits.entry(head).filter(it -> !OwnCommits.isOwn(it)).isPresent())
-        .flatMap(head -> problems.of(docId, head, peer).stream())
-        .filter(it -> it.cause() == Cause.LOST_WRITE || it.cause() == Cause.DELETED_DOCUMENT)
-        .filter(it -> !it.commit().isEmpty())
-        .flatMap(it -> commits.entry(Cid.fromText(it.commit())).stream())
+    Stream<Cid> deletions =
+        shared.stream()
+            .filter(head -> commits.entry(head).filter(it -> !OwnCommits.isOwn(it)).isPresent())
+            .flatMap(head -> problems.of(docId, head, peer).stream())
+            .filter(it -> it.cause() == Cause.DELETED_DOCUMENT && !it.commit().isEmpty())
+            .map(it -> Cid.fromText(it.commit()));
+    return Stream.concat(deletions, winnersOfFields(docId))
+        .flatMap(winner -> commits.entry(winner).stream())
         .anyMatch(winner -> OwnCommits.isOwn(winner) && !shared.contains(winner.cid()));
+  }
+
+  /** Returns the commits against which the last received value of a field has lost. */
+  private Stream<Cid> winnersOfFields(DocId docId) {
+    CommitReader commits = transaction.commits();
+    return commits.heads(docId).stream()
+        .flatMap(document -> document.fields().stream())
+        .flatMap(
+            field ->
+                field.heads().stream()
+                    .flatMap(block -> commits.entry(block).stream())
+                    .filter(entry -> !OwnCommits.isOwn(entry))
+                    .flatMap(entry -> entry.conflicts().stream())
+                    .filter(conflict -> conflict.field().equals(field.fieldName())))
+        .filter(conflict -> !conflict.isWon() && !collection.isSecret(conflict.field()))
+        .map(Conflict::other);
   }
 
   private void add(Map<String, Finding> all, Problem problem, Side side) {
