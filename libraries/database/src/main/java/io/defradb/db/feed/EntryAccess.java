@@ -28,6 +28,7 @@ record EntryAccess(Transaction transaction, Principal principal) {
     if (entry.kind() == LogEntry.Kind.ERASURE
         && version.policy() != null
         && !isBeforeDrop(entry, version)
+        && !transaction.catalog().isRemoved(version.collectionId())
         && new FormerReaders(transaction, version).has(principal, docId)) {
       return true; // the principal's copy may still have earlier values
     }

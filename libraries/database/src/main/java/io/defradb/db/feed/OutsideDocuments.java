@@ -25,6 +25,7 @@ final class OutsideDocuments implements AutoCloseable {
   private final CollectionVersion collection;
   private final DocumentFilter.@Nullable Test view;
   private final long changedAfter;
+  private final boolean evicts;
   private final FormerReaders formerReaders;
   private final Deque<DocId> revoked = new ArrayDeque<>();
   private @Nullable DocumentCursor readable;
@@ -48,6 +49,7 @@ final class OutsideDocuments implements AutoCloseable {
     this.view = view;
     // A revocation can hide a field of the filter without a commit.
     this.changedAfter = collection.fieldPolicies().isEmpty() ? changedAfter : 0;
+    this.evicts = EvictionHistory.evicts(transaction, collection);
     this.formerReaders = new FormerReaders(transaction, collection);
     this.lastRevoked = after == null ? "" : after.text();
     this.readable =
@@ -77,10 +79,20 @@ final class OutsideDocuments implements AutoCloseable {
     }
     lastRevoked = docId.text();
     if (formerReaders.has(principal, docId)
+        && mayBeDeleted(docId)
         && !transaction.access().isAllowed(principal, Permission.READ, collection, docId)) {
       outside.accept(docId);
     }
     return true;
+  }
+
+  /**
+   * A delete must not follow an erasure, which it would replace in a compacted topic. It must not
+   * name an evicted document either, because the reader's copy may be the only one.
+   */
+  private boolean mayBeDeleted(DocId docId) {
+    return transaction.markers().erasedAt(collection.collectionId(), docId).isEmpty()
+        && (!evicts || transaction.commits().tip(collection, docId).isPresent());
   }
 
   private boolean hasLeftFilter(StoredDocument document) {

@@ -380,7 +380,8 @@ final class StoreTransaction implements Transaction {
 
   private void noteChange(CollectionVersion version, DocId docId, String actor, LostReaders lost) {
     // A document that this transaction adds has had no readers.
-    LostReaders former = reader.wasStored(version, docId) ? lost : LostReaders.NONE;
+    LostReaders former =
+        reader.wasStored(version, docId) || isEvicted(version, docId) ? lost : LostReaders.NONE;
     var change = new RelationshipChange(List.of(actor), former.actors(), former.exceptions());
     if (!former.actors().isEmpty()) {
       new FormerReaders(this, version).add(docId, change);
@@ -427,10 +428,14 @@ final class StoreTransaction implements Transaction {
             entry -> commits.add(Commit.ofEntry(entry)), () -> noteUnlogged(collection, docId));
   }
 
+  private boolean isEvicted(CollectionVersion collection, DocId docId) {
+    return markers().of(collection.collectionId(), docId).eviction() != null;
+  }
+
   /** Lets peers learn of changed rights of a document that is evicted, or otherwise not stored. */
   private void noteUnlogged(CollectionVersion collection, DocId docId) {
     Instant now = database.settings().clock().instant();
-    if (markers().of(collection.collectionId(), docId).eviction() != null) {
+    if (isEvicted(collection, docId)) {
       new UnloggedRights(this).add(collection, docId, now);
     } else {
       new UnloggedRights(this).addIfRevoked(collection, docId, now);
