@@ -178,7 +178,8 @@ final class StatusReader {
         .forEach(
             consumer ->
                 read.put(
-                    consumer.name(), consumer.readSeq() >= seq || hasPublished(consumer, topics)));
+                    consumer.name(),
+                    consumer.readSeq() >= seq || hasPublished(consumer.report(), topics)));
     return read;
   }
 
@@ -186,12 +187,14 @@ final class StatusReader {
    * Returns whether a consumer belongs to a connector whose topics are settled. Without heartbeats,
    * its lease stays at the offset of its least busy collection or shard.
    */
-  private static boolean hasPublished(FeedConsumer consumer, List<ErasureStatus.Topic> topics) {
-    DeliveryReport report = consumer.report();
+  private boolean hasPublished(@Nullable DeliveryReport report, List<ErasureStatus.Topic> topics) {
+    if (report == null) {
+      return false;
+    }
     List<ErasureStatus.Topic> own =
-        topics.stream()
-            .filter(topic -> report != null && topic.connector().equals(report.connector()))
-            .toList();
-    return !own.isEmpty() && own.stream().allMatch(ErasureStatus.Topic::isSettled);
+        topics.stream().filter(topic -> topic.connector().equals(report.connector())).toList();
+    return !own.isEmpty()
+        && own.stream().allMatch(ErasureStatus.Topic::isSettled)
+        && Publications.cover(transaction.local(), report);
   }
 }

@@ -48,6 +48,10 @@ public record Publication(
     return seq <= settledThrough || (obstacle.isEmpty() && seq <= lowestPosition());
   }
 
+  boolean hasPosition(int shard) {
+    return shard < erasedThrough.size() && erasedThrough.get(shard) != UNPUBLISHED;
+  }
+
   long lowestPosition() {
     return erasedThrough.stream()
         .filter(seq -> seq != UNPUBLISHED)

@@ -10,6 +10,7 @@ import io.defradb.db.account.Reason;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.ErasureStatus.State;
+import io.defradb.db.feed.Deliveries;
 import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.Publication;
@@ -87,8 +88,7 @@ class PeerErasureTest extends RetentionNodes {
     String order = erase(hub, replicated("Ann"));
     run(10);
     Feed feed = hub.feed();
-    var report = new DeliveryReport("lake", feed.id(), 1, Set.of(0), Map.of());
-    feed.register("lake-0", feed.id(), 1, Duration.ofDays(1), report, new Feed.Start.After(0));
+    registerTask(feed, 0);
     notePublished(feed, 1);
     assertThat(hub.erasures().status(order).consumers()).containsEntry("lake-0", false);
 
@@ -97,9 +97,33 @@ class PeerErasureTest extends RetentionNodes {
     assertThat(hub.erasures().status(order).consumers()).containsEntry("lake-0", true);
   }
 
+  @Test
+  void givenATaskOfAnEarlierRelease_whenOnlyAnotherTaskHasPublishedAnErasure_thenTheOrderWaits() {
+    String order = erase(hub, replicated("Ann"));
+    run(10);
+    Feed feed = hub.feed();
+    registerTask(feed, 0);
+    registerTask(feed, 1);
+
+    notePublished(feed, feed.info().newestSeq());
+
+    assertThat(hub.erasures().status(order).consumers())
+        .containsEntry("lake-0", true)
+        .containsEntry("lake-1", false);
+  }
+
+  private static void registerTask(Feed feed, int shard) {
+    var delivered = Map.of(READING, new Deliveries.Delivered(0, 0, ""));
+    var report = new DeliveryReport("lake", feed.id(), 2, Set.of(shard), delivered);
+    feed.register(
+        "lake-" + shard, feed.id(), 1, Duration.ofDays(1), report, new Feed.Start.After(0));
+  }
+
+  /** Reports the position of the first of two shards. */
   private static void notePublished(Feed feed, long seq) {
+    List<Long> positions = List.of(seq, Publication.UNPUBLISHED);
     feed.notePublications(
-        List.of(new Publication(READING, "lake", "readings", "", "", List.of(seq), 1, false)));
+        List.of(new Publication(READING, "lake", "readings", "", "", positions, 1, false)));
   }
 
   @Test
