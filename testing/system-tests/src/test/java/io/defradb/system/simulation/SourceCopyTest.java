@@ -2,6 +2,7 @@ package io.defradb.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.connect.source.DefraSourceConnector;
@@ -317,6 +318,39 @@ class SourceCopyTest extends SourceOnNode {
     turnUntil(() -> !copy().ends().isEmpty());
     assertThat(copy().ends().get(0)).matches("feed=(\\w+)-1 .* continues=\\1 complete=true");
     assertThat(copy().column("n")).contains("1").doesNotContain("2");
+  }
+
+  @Test
+  void givenAPublishedCollection_thenOnlyAResetOfTheOffsetsWarnsOfOlderCopies() {
+    publish("n: Int", "", 1);
+    awaitPublication();
+    source.kill();
+    create(2);
+    awaitColumn("n", "1", "2");
+    assertThat(hasWarned("were reset or altered")).isFalse();
+
+    source.alterOffsets(Map.of());
+
+    awaitWarning("were reset or altered");
+  }
+
+  @Test
+  void givenATransformThatDropsRecords_thenOnlyADroppedHeartbeatCausesAWarning()
+      throws InterruptedException {
+    addSchema("type $T { n: Int }");
+    startSource("snapshot.mode=no_data");
+    source.turn();
+    assertThat(source.committed()).as("the first heartbeat").hasSize(1);
+    create(1);
+    await().atMost(PATIENCE).pollInSameThread().until(() -> source.turnAndDrop() > 0);
+    assertThat(hasWarned("dropped a heartbeat")).isFalse();
+
+    source.reconfigure(Map.of("heartbeat.interval.ms", "1"));
+
+    await()
+        .atMost(PATIENCE)
+        .pollInSameThread()
+        .until(() -> source.turnAndDrop() > 0 && hasWarned("dropped a heartbeat"));
   }
 
   @Test

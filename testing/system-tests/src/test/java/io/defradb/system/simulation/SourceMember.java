@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -69,6 +70,13 @@ final class SourceMember {
   /** Polls like a worker whose records have not reached Kafka yet. */
   void turnWithoutCommit() throws InterruptedException {
     task.poll();
+  }
+
+  /** Polls like a worker whose transform drops every record, and returns their number. */
+  int turnAndDrop() throws InterruptedException {
+    List<SourceRecord> records = Objects.requireNonNullElse(task.poll(), List.of());
+    records.forEach(record -> task.commitRecord(record, null));
+    return records.size();
   }
 
   /** Restarts the task with changed settings. */

@@ -2,6 +2,10 @@ package io.defradb.system.simulation;
 
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -10,10 +14,27 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.slf4j.LoggerFactory;
 
 /** A source task for each test, which reads the collection of the test's name. */
 abstract class SourceOnNode extends SharedNode {
+  static final Duration PATIENCE = Duration.ofSeconds(40);
+
   SourceMember source;
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+  private final Logger logger = (Logger) LoggerFactory.getLogger("io.defradb.connect.source");
+
+  @BeforeEach
+  void listen() {
+    log.start();
+    logger.addAppender(log);
+  }
+
+  @AfterEach
+  void stopListening() {
+    logger.detachAppender(log);
+  }
 
   @AfterEach
   void stopSource() {
@@ -87,9 +108,20 @@ abstract class SourceOnNode extends SharedNode {
     turnUntil(() -> copy().column(field).equals(List.of(values)));
   }
 
+  void awaitWarning(String phrase) {
+    turnUntil(() -> hasWarned(phrase));
+  }
+
+  boolean hasWarned(String phrase) {
+    synchronized (log) { // the appender's lock
+      return log.list.stream()
+          .anyMatch(it -> it.getLevel().equals(Level.WARN) && it.getMessage().contains(phrase));
+    }
+  }
+
   void turnUntil(Callable<Boolean> isDone) {
     await()
-        .atMost(Duration.ofSeconds(40))
+        .atMost(PATIENCE)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(20))
         .until(

@@ -2,43 +2,22 @@ package io.defradb.system.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.source.settings.SourceSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Documents enter and leave a copy because the connector's filter or identity has changed. */
 @Tag("slow")
 class SourceViewTest extends SourceOnNode {
   private static final String BELOW_10 = "{\"$T\": {\"n\": {\"_lt\": 10}}}";
-
-  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-  private final Logger logger = (Logger) LoggerFactory.getLogger("io.defradb.connect.source");
-
-  @BeforeEach
-  void listen() {
-    log.start();
-    logger.addAppender(log);
-  }
-
-  @AfterEach
-  void stopListening() {
-    logger.detachAppender(log);
-  }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
@@ -169,13 +148,5 @@ class SourceViewTest extends SourceOnNode {
 
   private void filter(String filters) {
     source.reconfigure(Map.of("collection.filter", filters.replace("$T", name)));
-  }
-
-  private void awaitWarning(String phrase) {
-    turnUntil(
-        () ->
-            List.copyOf(log.list).stream()
-                .anyMatch(
-                    it -> it.getLevel().equals(Level.WARN) && it.getMessage().contains(phrase)));
   }
 }
