@@ -105,10 +105,14 @@ final class ResumePlanner {
    * only expired, the node may reuse sequence numbers, and the feed is published under a new ID.
    */
   void noteGone(DefraException gone) {
-    String message = String.valueOf(gone.getMessage());
-    if (EXPIRY_PHRASES.stream().noneMatch(message::contains)) {
+    if (!isExpiry(gone)) {
       afterRejection = derivedFeeds.next(feed.id());
     }
+  }
+
+  /** Returns whether the node has rejected a position only because it has removed old entries. */
+  static boolean isExpiry(DefraException gone) {
+    return EXPIRY_PHRASES.stream().anyMatch(String.valueOf(gone.getMessage())::contains);
   }
 
   /** Returns the derived IDs for the next plan; none unless the feed may reuse numbers. */

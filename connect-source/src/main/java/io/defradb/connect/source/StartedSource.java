@@ -148,11 +148,17 @@ final class StartedSource implements AutoCloseable {
   }
 
   private static String explained(DefraException e) {
-    return e.code() == ErrorCode.FEED_GONE
-        ? e.getMessage()
-            + ". The entries since then are lost: set snapshot.mode=when_needed for a new"
-            + " snapshot, or alter its offsets."
-        : e.getMessage();
+    if (e.code() != ErrorCode.FEED_GONE) {
+      return e.getMessage();
+    }
+    String cause =
+        ResumePlanner.isExpiry(e)
+            ? ". The entries since then are lost: set"
+            : ". The node may have been replaced, purged or restored. If defradb.url names the"
+                + " right node, set";
+    return e.getMessage()
+        + cause
+        + " snapshot.mode=when_needed for a new snapshot, or alter the offsets.";
   }
 
   private List<SourceRecord> pollOnce() throws InterruptedException {

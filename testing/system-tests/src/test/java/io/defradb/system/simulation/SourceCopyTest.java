@@ -321,6 +321,26 @@ class SourceCopyTest extends SourceOnNode {
   }
 
   @Test
+  void givenARunningTask_whenItsNodeIsReplaced_thenItsErrorSaysSo(@TempDir Path folder)
+      throws Exception {
+    try (var other = new RestartingNode(folder.resolve("other"), false)) {
+      other.copyTo(folder.resolve("empty"));
+    }
+    publish("n: Int", "", 1);
+    awaitPublication();
+    node.copyTo(folder.resolve("own"));
+
+    node.copyFrom(folder.resolve("empty"));
+    try {
+      assertThatThrownBy(() -> turnUntil(() -> false))
+          .hasMessageContainingAll("may have been replaced", "snapshot.mode=when_needed")
+          .hasMessageNotContaining("are lost");
+    } finally {
+      node.copyFrom(folder.resolve("own"));
+    }
+  }
+
+  @Test
   void givenAPublishedCollection_thenOnlyAResetOfTheOffsetsWarnsOfOlderCopies() {
     publish("n: Int", "", 1);
     awaitPublication();
