@@ -178,15 +178,20 @@ final class SourceParts implements AutoCloseable {
     return client;
   }
 
-  /** Finds the collections whose times are cut, also in events from before this start. */
-  void noteTimeLosses() throws InterruptedException {
-    if (!settings.eventFormat().usesConnectTimeTypes()) {
+  /** Finds the collections whose times or null lists change, also in events before this start. */
+  void noteFieldLosses() throws InterruptedException {
+    boolean cutsTimes = settings.eventFormat().usesConnectTimeTypes();
+    boolean emptiesLists = settings.omissions().emptiesNullLists();
+    if (!cutsTimes && !emptiesLists) {
       return;
     }
     for (String collection : settings.collections()) {
       CollectionDescription active = versions.active(collection);
-      if (active != null) {
+      if (active != null && cutsTimes) {
         losses.noteTimes(settings.topic(collection), active);
+      }
+      if (active != null && emptiesLists) {
+        losses.noteLists(settings.topic(collection), active.fields().values().stream());
       }
     }
   }

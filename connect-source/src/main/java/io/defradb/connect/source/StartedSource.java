@@ -249,7 +249,7 @@ final class StartedSource implements AutoCloseable {
     ResumePlanner.Decision decision = parts.planner.plan(isReadAgain);
     parts.mapper.setFeedPartial(parts.planner.feed().isPartial());
     if (decision instanceof ResumePlanner.Resume resume) {
-      parts.noteTimeLosses();
+      parts.noteFieldLosses();
       parts.monitor.reset(parts.planner.feed());
       parts.reporter.restart(parts.client(), resume.plan().derivedFeeds());
       resume(resume.plan());

@@ -49,6 +49,9 @@ public final class RowReader implements ImageReader<Struct> {
   @Override
   public Struct read(String schemaVersionId, JsonParser json) throws IOException {
     EventSchemas types = schemas.of(schemaVersionId);
+    if (schemas.emptiesNullLists()) {
+      losses.noteLists(types.topic(), types.columns().values().stream().map(Column::kind));
+    }
     Struct row = new Struct(types.row());
     for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
       Column column = types.columns().get(name);

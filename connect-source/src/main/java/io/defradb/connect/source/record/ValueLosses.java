@@ -5,6 +5,7 @@ import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.document.FieldKind;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Remembers the topics whose events lose a part of a value, so that their documents never count as
@@ -13,6 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class ValueLosses {
   static final String TIMES = "time.precision.mode=connect for a DateTime field";
+  private static final String LISTS =
+      "ProtobufConverter for a list field, whose null arrives empty";
 
   private final Map<String, String> causes = new ConcurrentHashMap<>();
 
@@ -25,6 +28,13 @@ public final class ValueLosses {
     if (collection.fields().values().stream()
         .anyMatch(kind -> kind == FieldKind.DATE_TIME || kind.element() == FieldKind.DATE_TIME)) {
       note(topic, TIMES);
+    }
+  }
+
+  /** Notes the loss of a collection whose null lists are sent as empty ones, if it has lists. */
+  public void noteLists(String topic, Stream<FieldKind> fields) {
+    if (fields.anyMatch(kind -> kind.element() != null)) {
+      note(topic, LISTS);
     }
   }
 

@@ -98,6 +98,10 @@ public final class VersionSchemas {
     }
   }
 
+  boolean emptiesNullLists() {
+    return settings.omissions().emptiesNullLists();
+  }
+
   /** Returns the format of values. */
   EventFormat eventFormat() {
     return settings.eventFormat();

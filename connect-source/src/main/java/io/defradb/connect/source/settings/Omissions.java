@@ -23,6 +23,7 @@ public final class Omissions {
   private static final String ACKS = "producer.override.acks";
   private static final String TOLERANCE = "errors.tolerance";
   private static final String CONVERTER = "value.converter";
+  private static final String PROTOBUF = "ProtobufConverter";
   private static final String OWN = "io.defradb.connect.source.transform.";
   private static final String EXTRACT = OWN + "ExtractNewDocumentState";
   private static final String INSERT_HEADER = "org.apache.kafka.connect.transforms.InsertHeader";
@@ -47,12 +48,16 @@ public final class Omissions {
   private final String changingTransform;
   private final boolean mayMixTopics;
   private final boolean dropsMarkers;
+  private final boolean emptiesNullLists;
 
   Omissions(Map<String, String> given, AbstractConfig config) {
     this.filter = ChangeFilter.of(config);
     this.format = EventConfigKeys.eventFormat(config);
     this.snapshotFilters = SnapshotConfigKeys.start(config).filters();
-    this.ofAllValues = first(ofAllValues(filter, format), ofConverter(given));
+    Map<?, ?> converting =
+        value(given, CONVERTER).isEmpty() ? WorkerFile.read().orElseGet(Properties::new) : given;
+    this.ofAllValues = first(ofAllValues(filter, format), ofConverter(converting));
+    this.emptiesNullLists = value(converting, CONVERTER).endsWith(PROTOBUF);
     String ofProducer = ofProducer(given);
     this.ofAllDocuments =
         first(
@@ -132,6 +137,11 @@ public final class Omissions {
     return dropsMarkers;
   }
 
+  /** Returns whether the converter cannot tell a null list from an empty one. */
+  public boolean emptiesNullLists() {
+    return emptiesNullLists;
+  }
+
   private static String deleteMode(Map<String, String> given, String transform) {
     return value(given, transform + ".delete.tombstone.handling.mode").toLowerCase(Locale.ROOT);
   }
@@ -150,15 +160,12 @@ public final class Omissions {
   }
 
   /** Finds a converter that cannot tell a null from another value, or that only prints values. */
-  private static String ofConverter(Map<String, String> given) {
-    Map<?, ?> own =
-        value(given, CONVERTER).isEmpty() ? WorkerFile.read().orElseGet(Properties::new) : given;
+  private static String ofConverter(Map<?, ?> own) {
     String converter = value(own, CONVERTER);
     boolean keepsNulls =
         Stream.of(".optional.for.nullables", ".wrapper.for.nullables")
             .anyMatch(key -> Boolean.parseBoolean(value(own, CONVERTER + key)));
-    return converter.endsWith("StringConverter")
-            || (converter.endsWith("ProtobufConverter") && !keepsNulls)
+    return converter.endsWith("StringConverter") || (converter.endsWith(PROTOBUF) && !keepsNulls)
         ? CONVERTER + "=" + converter
         : "";
   }

@@ -373,6 +373,26 @@ class SourceCopyTest extends SourceOnNode {
         .until(() -> source.turnAndDrop() > 0 && hasWarned("dropped a heartbeat"));
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenProtobufWithNulls_thenOnlyAListKeepsDocumentsFromEviction(boolean isRestarted) {
+    publish(
+        "n: Int",
+        "value.converter=io.confluent.connect.protobuf.ProtobufConverter;"
+            + "value.converter.optional.for.nullables=true",
+        1);
+    turnUntil(() -> blockingReason().isEmpty());
+
+    addSchema("extend type $T { tags: [String!] }");
+    if (isRestarted) {
+      source.kill();
+    } else {
+      create(2);
+    }
+
+    turnUntil(() -> blockingReason().contains("for a list field"));
+  }
+
   @Test
   void givenAPolicyThatEvicted_whenItIsGone_thenNoSnapshotIsComplete() {
     addSchema("type $T { n: Int }");
