@@ -77,10 +77,10 @@ class UnsafeSettingsTest {
   }
 
   @Test
-  void givenFilteredCommits_thenValidationRejectsThemAndAnExistingTaskStarts() {
+  void givenFilteredCommits_thenTheyStayValidAsInEarlierReleases() {
     String settings = "output.format=commit collection.filter={\"A\":{}}";
 
-    assertThat(errors(settings).get("collection.filter")).contains("gets no delete");
+    assertThat(errors(settings)).isEmpty();
 
     var stored = new UnsafeSettings(SourceSettings.of(parsed(settings)), parsed(settings));
     assertThatCode(stored::requireNone).doesNotThrowAnyException();

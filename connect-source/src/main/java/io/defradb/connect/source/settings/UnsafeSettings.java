@@ -34,15 +34,11 @@ public final class UnsafeSettings {
   /** Adds an error to each setting that is unsafe when these collections are read. */
   public void report(Config config, List<String> collections) {
     find(collections, (key, clause) -> ConfigErrors.add(config, key, clause));
-    checkFilteredCommits((key, clause) -> ConfigErrors.add(config, key, clause));
   }
 
-  /**
-   * Throws ConnectException for the first unsafe setting of a task. It only warns of a combination
-   * that earlier releases have accepted.
-   */
+  /** Throws ConnectException for the first unsafe setting of a task. */
   public void requireNone() {
-    checkFilteredCommits((key, clause) -> LOG.warn("{} {}", key, clause));
+    warnOfFilteredCommits();
     find(
         settings.collections(),
         (key, clause) -> {
@@ -68,13 +64,14 @@ public final class UnsafeSettings {
     }
   }
 
-  private void checkFilteredCommits(BiConsumer<String, String> errors) {
+  /**
+   * Earlier releases accept this combination, and a standalone worker validates its connectors at
+   * each start, so an error would stop it after an upgrade.
+   */
+  private void warnOfFilteredCommits() {
     if (settings.format() == OutputFormat.COMMIT && !settings.filter().matching().isEmpty()) {
-      errors.accept(
-          FilterConfigKeys.FILTER,
-          "is unsafe with output.format=commit: a document that begins to match lacks its earlier"
-              + " commits, and one that stops matching gets no delete. Use output.format=envelope or"
-              + " document");
+      LOG.warn(
+          "collection.filter is unsafe with output.format=commit: a document that begins to match lacks its earlier commits, and one that stops matching gets no delete. Use output.format=envelope or document");
     }
   }
 

@@ -142,6 +142,17 @@ class SourceViewTest extends SourceOnNode {
     awaitWarning("no records for grants");
   }
 
+  @Test
+  void givenFilteredCommits_thenTheTaskWarnsAndSendsThem() {
+    addSchema("type $T { n: Int }");
+    create(1);
+
+    startSource("output.format=commit;collection.filter=" + BELOW_10);
+
+    awaitWarning("gets no delete");
+    turnUntil(() -> !source.committed().isEmpty());
+  }
+
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);
   }
