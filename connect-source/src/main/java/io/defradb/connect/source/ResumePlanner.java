@@ -5,7 +5,9 @@ import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
+import io.defradb.connect.source.offset.View;
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Instant;
@@ -147,6 +149,7 @@ final class ResumePlanner {
         partition -> states.stream().noneMatch(state -> state.hasPublished(partition)));
     if (!isReadAgain) {
       warnOfReset(published, resumed);
+      warnOfUnknownView(resumed.values());
     }
     if (!settings.snapshotMode().isRepeated()
         && ResumePlan.lastRead(resumed.values(), feed, derivedFeeds) > feed.newest()) {
@@ -190,6 +193,17 @@ final class ResumePlanner {
     if (published.stream().anyMatch(partition -> !isSealed(resumed.get(partition)))) {
       LOG.warn(
           "The offsets of {} were reset or altered, so it cannot tell whether the node is an older copy. If you have copied the node's files back, stop it and run defradb renew-feed, or consumers ignore its new changes",
+          settings.name());
+    }
+  }
+
+  /** Only the offsets show whether the connector's {@link View} has changed. */
+  private void warnOfUnknownView(Collection<SourceOffset> resumed) {
+    if (settings.format() != OutputFormat.COMMIT
+        && !feed.collections().isEmpty()
+        && resumed.stream().anyMatch(offset -> offset.lineage().view().equals(View.UNKNOWN))) {
+      LOG.warn(
+          "The offsets of {} are from an earlier release or were altered, so they do not show its former filter and identity. If you have changed those since a collection's last event, reset the offsets, or copies stay out of date",
           settings.name());
     }
   }

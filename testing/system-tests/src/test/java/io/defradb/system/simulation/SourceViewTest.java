@@ -6,6 +6,7 @@ import io.defradb.client.DefraClient;
 import io.defradb.connect.source.settings.SourceSettings;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -151,6 +152,27 @@ class SourceViewTest extends SourceOnNode {
 
     awaitWarning("gets no delete");
     turnUntil(() -> !source.committed().isEmpty());
+  }
+
+  @Test
+  void givenOffsetsOfAnEarlierRelease_thenTheTaskWarnsOfTheirFilterAndTakesNoSnapshot() {
+    publish("n: Int", "collection.filter=" + BELOW_10, 1);
+    awaitPublication();
+    Map<Map<String, ?>, Map<String, ?>> earlier = new HashMap<>(source.offsets());
+    earlier.replaceAll(
+        (partition, offset) -> {
+          Map<String, ?> reduced = new HashMap<>(offset);
+          reduced.keySet().removeAll(List.of("view", "revision"));
+          return reduced;
+        });
+    assertThat(hasWarned("former filter")).isFalse();
+
+    source.alterOffsets(earlier);
+
+    awaitWarning("former filter");
+    create(2);
+    awaitColumn("n", "1", "2");
+    assertThat(copy().ends()).isEmpty();
   }
 
   private static byte[] utf8(String text) {
