@@ -8,6 +8,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -24,6 +26,8 @@ import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Asks the broker for what a consumer or a task of Kafka Connect is not told. It connects at the
@@ -31,11 +35,14 @@ import org.jspecify.annotations.Nullable;
  * but the backoff is for one thread.
  */
 public final class Broker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration READ_WAIT = Duration.ofSeconds(2);
   private static final Duration BACKOFF_MIN = Duration.ofSeconds(30);
   private static final Duration BACKOFF_MAX = Duration.ofMinutes(30);
   private static final Duration POLL = Duration.ofMillis(50);
+  private static final Duration RETRY_WAIT = Duration.ofSeconds(1);
+  private static final int ATTEMPTS = 6;
 
   private final Map<String, Object> settings;
   private @Nullable Admin admin;
@@ -45,6 +52,19 @@ public final class Broker implements AutoCloseable {
 
   public Broker(Map<String, Object> settings) {
     this.settings = settings;
+  }
+
+  /** Repeats a failing request a few times, for a caller that cannot continue without it. */
+  public static <T> T retried(Supplier<T> request) {
+    for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
+      try {
+        return request.get();
+      } catch (KafkaException e) {
+        LOG.debug("A request to the broker failed and is retried", e);
+        LockSupport.parkNanos(RETRY_WAIT.toNanos());
+      }
+    }
+    return request.get();
   }
 
   public boolean hasAddress() {

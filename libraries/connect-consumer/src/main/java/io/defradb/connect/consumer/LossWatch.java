@@ -9,8 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +30,6 @@ public final class LossWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LossWatch.class);
   private static final Duration INTERVAL = Duration.ofMinutes(1);
   private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
-  private static final int ATTEMPTS = 6;
 
   private final String topic;
   private final TopicLog log;
@@ -56,6 +53,7 @@ public final class LossWatch {
   private long tombstoneMillis = Long.MAX_VALUE;
   private long dueMillis;
   private long gapsDueMillis;
+  private long jumpsDueMillis;
 
   /**
    * Says how far a writer has read a topic. The writer stores it together with its rows.
@@ -77,9 +75,9 @@ public final class LossWatch {
 
   /** Continues after a start. Returns false if the stored offsets belong to an earlier topic. */
   public boolean resume(Progress stored) {
-    topicId = ask(log::id);
-    tombstoneMillis = ask(this::queryTombstoneMillis);
-    Map<Integer, Long> ends = ask(log::ends);
+    topicId = Broker.retried(log::id);
+    tombstoneMillis = Broker.retried(this::queryTombstoneMillis);
+    Map<Integer, Long> ends = Broker.retried(log::ends);
     if ((stored.topicId() != null && !stored.topicId().equals(topicId))
         || stored.offsets().entrySet().stream()
             .anyMatch(next -> next.getValue() > ends.getOrDefault(next.getKey(), 0L))) {
@@ -95,7 +93,7 @@ public final class LossWatch {
 
   /** Begins partitions, and returns the offset at which to read each of them. */
   public Map<Integer, Long> open(Collection<Integer> partitions) {
-    Map<Integer, Long> beginnings = ask(log::beginnings);
+    Map<Integer, Long> beginnings = Broker.retried(log::beginnings);
     Map<Integer, Long> starts = new HashMap<>();
     for (int partition : partitions) {
       long beginning = beginnings.getOrDefault(partition, 0L);
@@ -122,9 +120,17 @@ public final class LossWatch {
    * @param millis the timestamp of the record
    */
   public boolean read(int partition, long offset, long millis) {
+    boolean isJump = offset > next(partition) + 1;
     advance(partition, offset);
     offsets.merge(partition, offset + 1, Math::max);
-    readMillis.merge(partition, Math.min(millis, clock.millis()), Math::max);
+    long now = clock.millis();
+    readMillis.merge(partition, Math.min(millis, now), Math::max);
+    // Once the record is committed, a restart no longer sees the gap. A compacted topic has too
+    // many gaps to ask about each at once.
+    if (isJump && now >= jumpsDueMillis) {
+      jumpsDueMillis = now + INTERVAL_MIN.toMillis();
+      check(now, false);
+    }
     return trimmed.remove(partition);
   }
 
@@ -153,13 +159,26 @@ public final class LossWatch {
   public void checkIfDue() {
     long now = clock.millis();
     boolean isDue = now >= dueMillis;
-    if (!isDue && (gaps.isEmpty() || now < gapsDueMillis)) {
-      return;
+    if (isDue || (!gaps.isEmpty() && now >= gapsDueMillis)) {
+      check(now, isDue);
     }
+  }
+
+  /**
+   * Stops if the topic was created again. Call it before a sweep, because a running consumer skips
+   * the first records of the new topic.
+   *
+   * @throws KafkaException if the broker cannot be asked
+   */
+  public void checkTopicId() {
+    if (!log.id().equals(topicId)) {
+      throw new IllegalStateException(createdAgain() + ". " + REMEDY);
+    }
+  }
+
+  private void check(long now, boolean isDue) {
     try {
-      if (!log.id().equals(topicId)) {
-        throw new IllegalStateException(createdAgain() + ". " + REMEDY);
-      }
+      checkTopicId();
       Map<Integer, Long> beginnings = log.beginnings();
       for (int partition : List.copyOf(offsets.keySet())) {
         long beginning = beginnings.getOrDefault(partition, 0L);
@@ -179,6 +198,7 @@ public final class LossWatch {
           "Asking the broker about the topic {} failed and is retried: {}", topic, e.toString());
       dueMillis = now + INTERVAL.toMillis();
       gapsDueMillis = dueMillis;
+      jumpsDueMillis = dueMillis;
     }
   }
 
@@ -246,17 +266,5 @@ public final class LossWatch {
       throw new IllegalStateException(loss + ". " + REMEDY);
     }
     LOG.warn(loss);
-  }
-
-  private static <T> T ask(Supplier<T> request) {
-    for (int attempt = 1; attempt < ATTEMPTS; attempt++) {
-      try {
-        return request.get();
-      } catch (KafkaException e) {
-        LOG.debug("A request to the broker failed and is retried", e);
-        LockSupport.parkNanos(INTERVAL_MIN.toNanos());
-      }
-    }
-    return request.get();
   }
 }

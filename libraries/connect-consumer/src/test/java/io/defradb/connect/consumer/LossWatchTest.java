@@ -67,13 +67,24 @@ class LossWatchTest {
   void givenAConsumerThatJumpsOverDeletedRecords_whenTheBrokerRespondsAgain_thenItStops() {
     LossWatch watch = opened();
     log.beginnings.put(0, 9L);
-    watch.read(0, 9, now);
     log.isUnavailable = true;
+    watch.read(0, 9, now);
     watch.checkIfDue();
 
     log.isUnavailable = false;
     now += HOUR;
     assertThatThrownBy(watch::checkIfDue).hasMessageContaining("up to offset 5");
+  }
+
+  /** A consumer that has committed the record would continue silently after a restart. */
+  @Test
+  void givenAConsumerThatJumpsOverDeletedRecords_whenItReadsTheNext_thenItStopsAtOnce() {
+    LossWatch watch = opened();
+    watch.read(0, 6, now);
+    watch.checkIfDue();
+    log.beginnings.put(0, 9L);
+
+    assertThatThrownBy(() -> watch.read(0, 9, now)).hasMessageContaining("up to offset 7");
   }
 
   @Test
