@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.junit.jupiter.api.AfterEach;
@@ -42,6 +44,7 @@ class AccidentsTest {
   private Pipe pipe;
   private Topology topology = LatestState.topology("in", "out");
   private boolean hasDeadLetters;
+  private Function<String, Map<Integer, Long>> committed = topic -> Map.of();
   private long millis;
 
   @AfterEach
@@ -164,6 +167,35 @@ class AccidentsTest {
     assertThatThrownBy(this::awaitSweeps).hasStackTraceContaining("--accept-loss");
   }
 
+  /** A record that cannot be deserialized reaches no processor. */
+  @Test
+  void givenDeadLettersAtTheEndOfAPartition_whenRetentionDeletesThem_thenTheExampleContinues() {
+    hasDeadLetters = true;
+    start(Rows.DEFAULT);
+    send("f", "c", 1, "a");
+    log.ends.put(0, 3L);
+    committed = topic -> Map.of(0, 3L);
+    pipe.pass(Duration.ofMinutes(1));
+    pipe.pass(Duration.ofMinutes(1));
+
+    log.beginnings.put(0, 3L);
+    pipe.pass(Duration.ofMinutes(1));
+    assertThat(documents()).containsExactly("a");
+  }
+
+  @Test
+  void givenACoordinatorThatFailsOnce_whenATaskStarts_thenTheExampleContinues() {
+    committed =
+        topic -> {
+          committed = any -> Map.of();
+          throw new KafkaException("the broker has not responded");
+        };
+    start(Rows.DEFAULT);
+    send("f", "c", 1, "a");
+
+    assertThat(documents()).containsExactly("a");
+  }
+
   @Test
   void givenAnotherEncoding_whenItArrives_thenItIsRejectedUnlessItsFieldIsNamed() {
     start(new Rows(HALF, false, Set.of(), Set.of("mail")));
@@ -196,7 +228,7 @@ class AccidentsTest {
         Safeguards.SETTING,
         new Safeguards(
             name -> name.equals("in") ? log : internal,
-            any -> Map.of(),
+            topic -> committed.apply(topic),
             false,
             hasDeadLetters,
             rows));

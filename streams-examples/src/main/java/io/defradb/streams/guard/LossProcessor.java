@@ -1,12 +1,15 @@
 package io.defradb.streams.guard;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.connect.consumer.Broker;
 import io.defradb.connect.consumer.LossWatch;
 import io.defradb.connect.consumer.LossWatch.Progress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
@@ -65,7 +68,8 @@ public final class LossProcessor extends ContextualFixedKeyProcessor<JsonNode, J
             safeguards.topics().apply(topic),
             safeguards.acceptsLoss(),
             () -> Instant.ofEpochMilli(context.currentSystemTimeMs()));
-    losses.resume(withCommitted(partition, safeguards.committed().apply(topic).get(partition)));
+    Supplier<Map<Integer, Long>> committed = () -> safeguards.committed().apply(topic);
+    losses.resume(withCommitted(partition, Broker.retried(committed).get(partition)));
     losses.open(List.of(partition));
     watch = losses;
     context.schedule(
@@ -75,6 +79,22 @@ public final class LossProcessor extends ContextualFixedKeyProcessor<JsonNode, J
           losses.checkIfDue();
           save(losses);
         });
+    if (safeguards.hasDeadLetters()) {
+      context.schedule(
+          Duration.ofMinutes(1),
+          PunctuationType.WALL_CLOCK_TIME,
+          now -> passDeadLetters(losses, partition, committed));
+    }
+  }
+
+  /** Counts the committed records as read. One that cannot be deserialized reaches no processor. */
+  private void passDeadLetters(
+      LossWatch losses, int partition, Supplier<Map<Integer, Long>> committed) {
+    try {
+      losses.advance(partition, committed.get().getOrDefault(partition, 0L));
+    } catch (KafkaException e) {
+      LOG.warn("Asking for the offsets of {} failed and is retried: {}", topic, e.toString());
+    }
   }
 
   /**
