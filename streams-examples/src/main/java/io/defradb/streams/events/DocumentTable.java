@@ -121,8 +121,11 @@ public final class DocumentTable {
       return JsonNodeFactory.instance.objectNode().put(Erasures.HEADER, true);
     }
     ChangeEvent event = ChangeEvent.parse(value);
-    if (event.isDelete() && event.feedId().isEmpty()) { // The tombstone has no version.
-      return row.has(DOCUMENT) ? row.<ObjectNode>deepCopy().without(DOCUMENT) : row;
+    if (event.isDelete() && event.feedId().isEmpty()) {
+      // The tombstone has no version. If it is repeated, then so is the event of the row.
+      return row.has(DOCUMENT)
+          ? row.<ObjectNode>deepCopy().put(MAY_RETURN, true).without(DOCUMENT)
+          : row;
     }
     boolean isOfOtherHub =
         value.has(EventHeadersProcessor.GROUP) && !row.path(FEED).asText().equals(event.feedId());

@@ -28,6 +28,9 @@ final class EventHeadersProcessor
   /** The header and member with the position as of which a snapshot has read a document. */
   static final String AS_OF = "defradb.asOf";
 
+  /** The document of the last record, if that was a delete event; otherwise empty. */
+  private String lastDeleted = "";
+
   @Override
   public void process(FixedKeyRecord<JsonNode, JsonNode> record) {
     if (record.headers().lastHeader("defradb.docID") != null) { // only beside another key
@@ -38,6 +41,7 @@ final class EventHeadersProcessor
       return;
     }
     JsonNode value = record.value() == null ? deletion(record) : record.value();
+    lastDeleted = record.value() == null ? "" : deletedDocId(record.value());
     if (!(value instanceof ObjectNode event)) {
       context().forward(record);
       return;
@@ -60,14 +64,24 @@ final class EventHeadersProcessor
         .map(it -> it.value() == null ? "" : new String(it.value(), StandardCharsets.UTF_8));
   }
 
-  /** Returns null for the marker of a snapshot. Released sources name no feed in a tombstone. */
-  private static @Nullable JsonNode deletion(FixedKeyRecord<JsonNode, JsonNode> record) {
-    if (SnapshotMarker.of(record.headers(), record.timestamp()) != null) {
+  private static String deletedDocId(JsonNode value) {
+    JsonNode event = ChangeEvent.payload(value);
+    return event.path("op").asText().equals("d") ? event.path("source").path("docID").asText() : "";
+  }
+
+  /**
+   * Returns null for the marker of a snapshot, and for a released source's tombstone that follows
+   * its event. Such a tombstone names no feed, so only the event shows whether the delete is old.
+   */
+  private @Nullable JsonNode deletion(FixedKeyRecord<JsonNode, JsonNode> record) {
+    String feed = header(record, "defradb.feedId").orElse("");
+    if (SnapshotMarker.of(record.headers(), record.timestamp()) != null
+        || (feed.isEmpty() && keyDocId(record).equals(lastDeleted))) {
       return null;
     }
     return ChangeEvent.delete(
         keyDocId(record),
-        header(record, "defradb.feedId").orElse(""),
+        feed,
         Long.parseLong(header(record, "defradb.seq").orElse("0")),
         record.timestamp());
   }

@@ -78,6 +78,21 @@ class LatestStateTest {
   }
 
   @Test
+  void givenADocumentThatHasReturned_whenAReleasedSourceRepeatsItsDelete_thenItStays() {
+    send("a", event("u", 9, "{'n':9}"));
+    send("a", event("d", 5, "{'n':1}"));
+    send("a", null);
+    assertThat(pipe.table("table")).containsEntry("a", json("{'n':9}"));
+
+    send("a", event("d", 5, "{'n':1}"));
+    send("b", event("c", 6, "{'n':1}")); // Another task of the source writes in between.
+    send("a", null);
+    send("a", event("c", 7, "{'n':7}"));
+    send("a", event("u", 9, "{'n':9}"));
+    assertThat(pipe.table("table")).containsEntry("a", json("{'n':9}"));
+  }
+
+  @Test
   void givenADocumentThatTheSourceHidesAndShowsAgain_whenFolded_thenItReturns() {
     for (String op : List.of("c", "u")) {
       send(op, event("c", 1, "{'n':1}"));
