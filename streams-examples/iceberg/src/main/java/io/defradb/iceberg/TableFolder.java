@@ -66,11 +66,8 @@ final class TableFolder {
     table.check(change);
   }
 
-  /**
-   * Commits a batch unless it is empty, and does all maintenance and sweeps that are due. Returns
-   * whether a sweep waits for further records.
-   */
-  boolean commit(Batch batch, TopicEnds ends) throws IOException {
+  /** Commits a batch unless it is empty, and does all maintenance that is due. */
+  void commit(Batch batch) throws IOException {
     try (FileChannel unused = lock()) {
       if (!batch.isEmpty()) {
         table.write(batch, () -> true);
@@ -79,6 +76,12 @@ final class TableFolder {
       while (isDue) {
         isDue = table.maintain();
       }
+    }
+  }
+
+  /** Does the sweeps that are due, and returns whether another one waits for further records. */
+  boolean sweep(TopicEnds ends) throws IOException {
+    try (FileChannel unused = lock()) {
       return table.sweep(ends);
     }
   }

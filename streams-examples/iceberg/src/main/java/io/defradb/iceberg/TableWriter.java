@@ -9,19 +9,23 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -46,6 +50,9 @@ final class TableWriter implements AutoCloseable {
   private final Consumer<byte[], byte[]> consumer;
   private final JsonConverter converter = new JsonConverter();
   private final Batch batch = new Batch();
+
+  /** The partitions whose next change follows records that were lost or skipped. */
+  private final Set<Integer> afterLoss = new HashSet<>();
 
   /**
    * Creates a writer that reads with {@code consumer}, and closes it at the end.
@@ -119,7 +126,20 @@ final class TableWriter implements AutoCloseable {
       commit(); // The table gets the changes before the failure.
       throw e;
     }
-    return commit();
+    commit();
+    return sweep();
+  }
+
+  private boolean sweep() throws IOException {
+    try {
+      losses.checkTopicId();
+      return table.sweep(log);
+    } catch (ConnectException e) {
+      throw e; // The table has failed, and not the broker.
+    } catch (KafkaException e) {
+      LOG.warn("No sweep is done until the broker responds: {}", e.toString());
+      return false;
+    }
   }
 
   private void read(BooleanSupplier isWanted) throws IOException {
@@ -143,22 +163,23 @@ final class TableWriter implements AutoCloseable {
     }
   }
 
-  private boolean commit() throws IOException {
+  private void commit() throws IOException {
     Map<Integer, Long> readMillis = losses.progress().readMillis();
     if (!readMillis.equals(batch.readMillis())) {
       readMillis.forEach(batch::markRead);
       batch.force();
     }
     int documents = batch.size();
-    boolean isSweepWaiting = table.commit(batch, log);
+    table.commit(batch);
     if (documents > 0) {
       LOG.info("{}: {} documents, up to {}", topic, documents, batch.starts());
     }
-    return isSweepWaiting;
   }
 
   private void add(ConsumerRecord<byte[], byte[]> record) throws IOException {
-    boolean mayLackRecords = losses.read(record.partition(), record.offset(), record.timestamp());
+    if (losses.read(record.partition(), record.offset(), record.timestamp())) {
+      afterLoss.add(record.partition());
+    }
     Change change = null;
     try {
       change = ChangeEvents.parse(converted(record));
@@ -174,9 +195,12 @@ final class TableWriter implements AutoCloseable {
         throw new TableException(problem + ". " + LossWatch.REMEDY, e);
       }
       LOG.warn(problem);
-      mayLackRecords = true;
+      afterLoss.add(record.partition());
     }
-    if (change != null && mayLackRecords) {
+    boolean hasVersion =
+        change instanceof Change.SnapshotEnd
+            || (change instanceof Change.Write write && write.hasFeed());
+    if (change != null && hasVersion && afterLoss.remove(record.partition())) {
       batch.noteSkipped(change);
     }
     batch.advance(record.partition(), record.offset() + 1);

@@ -156,6 +156,7 @@ class TableWriterTest {
       throws Exception {
     write(() -> send(0, CREATED));
     log.tombstoneMillis = OptionalLong.of(0);
+    log.ends.put(0, 4L); // An idle partition would count as read until now.
 
     start(false);
     assertThatThrownBy(() -> write(() -> send(3, created("b"))))
@@ -165,16 +166,52 @@ class TableWriterTest {
 
   @Test
   void givenASnapshotThatLacksMostRows_whenItEnds_thenTheMessageNamesTheFlag() {
-    var end =
-        new ConsumerRecord<byte[], byte[]>(
-            TOPIC, 0, 1, "{\"docID\":\"marker\"}".getBytes(StandardCharsets.UTF_8), null);
-    String coverage = "feed=f seq=9 shard=0/1 continues= complete=true";
-    end.headers().add("defradb.snapshot.end", coverage.getBytes(StandardCharsets.UTF_8));
-
-    Exception failure =
-        catchException(() -> write(() -> send(0, CREATED), () -> consumer.addRecord(end)));
+    Exception failure = catchException(() -> write(() -> send(0, CREATED), () -> sendEnd(1)));
 
     assertThat(IcebergCommand.withFlags(failure)).contains("add f:9 to --confirmed-sweeps");
+  }
+
+  @Test
+  void givenAnUnreadableRecordOfASnapshot_whenItIsSkipped_thenThatSnapshotRemovesNothing()
+      throws Exception {
+    String read = created("b").replace("\"c\"", "\"r\"").replace("\"seq\":1", "\"seq\":9");
+    start(true);
+    write(() -> send(0, CREATED), () -> send(1, "{}"), () -> send(2, read));
+
+    start(false);
+    write(() -> sendEnd(3));
+    assertThat(docIds()).containsExactly("a", "b");
+  }
+
+  @Test
+  void givenATopicThatIsCreatedAgainWhileItIsRead_whenASnapshotEnds_thenItRemovesNothing()
+      throws Exception {
+    write(() -> send(0, CREATED), () -> send(1, created("b").replace("\"seq\":1", "\"seq\":9")));
+    log.id = "second";
+
+    assertThatThrownBy(() -> write(() -> sendEnd(2))).hasMessageContaining("created again");
+    assertThat(docIds()).containsExactly("a", "b");
+  }
+
+  @Test
+  void givenABrokerThatDoesNotRespond_whenASnapshotEnds_thenItsSweepIsDoneLater() throws Exception {
+    write(() -> send(0, CREATED), () -> send(1, created("b").replace("\"seq\":1", "\"seq\":9")));
+    log.isUnavailable = true;
+    write(() -> sendEnd(2));
+    assertThat(docIds()).containsExactly("a", "b");
+
+    log.isUnavailable = false;
+    write();
+    assertThat(docIds()).containsExactly("b");
+  }
+
+  private void sendEnd(long offset) {
+    var end =
+        new ConsumerRecord<byte[], byte[]>(
+            TOPIC, 0, offset, "{\"docID\":\"marker\"}".getBytes(StandardCharsets.UTF_8), null);
+    String coverage = "feed=f seq=9 shard=0/1 continues= complete=true";
+    end.headers().add("defradb.snapshot.end", coverage.getBytes(StandardCharsets.UTF_8));
+    consumer.addRecord(end);
   }
 
   private static String created(String docId) {
