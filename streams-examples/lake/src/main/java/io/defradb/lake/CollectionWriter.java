@@ -35,6 +35,7 @@ final class CollectionWriter implements AutoCloseable {
   private final Map<Integer, Changelog> changelogs = new HashMap<>();
   private final LossWatch losses;
   private final FieldColumns columns;
+  private final long startMillis;
 
   /** The ends of the partitions when the writer learned that a snapshot had ended. */
   private final Map<SnapshotCoverage, Map<Integer, Long>> ends = new HashMap<>();
@@ -57,6 +58,7 @@ final class CollectionWriter implements AutoCloseable {
     this.options = options;
     this.duck = duck;
     this.losses = new LossWatch(topic, log, options.acceptsLoss(), clock);
+    this.startMillis = clock.millis();
     try {
       Map<String, String> types = changelog(0).typesInFiles();
       for (int partition : Lake.partitions(folder)) {
@@ -65,7 +67,7 @@ final class CollectionWriter implements AutoCloseable {
       stored = WriterState.read(folder, json);
       String name = folder.getFileName().toString();
       columns = new FieldColumns(name, stored.columns(), types, options.newColumns());
-      sweeps = options.acceptsLoss() ? stored.sweeps().afterLoss(clock.millis()) : stored.sweeps();
+      sweeps = options.acceptsLoss() ? stored.sweeps().afterLoss(startMillis) : stored.sweeps();
       offsetBase = stored.offsetBase();
       if (!losses.resume(storedProgress())) {
         offsetBase = changelogs.values().stream().mapToLong(Changelog::next).max().orElse(0);
@@ -106,7 +108,8 @@ final class CollectionWriter implements AutoCloseable {
 
   void add(ConsumerRecord<byte[], byte[]> record) throws IOException, SQLException {
     if (losses.read(record.partition(), record.offset(), record.timestamp())) {
-      sweeps = sweeps.afterLoss(record.timestamp() - 1);
+      // The first record of an expired partition can be much younger than the lost ones.
+      sweeps = sweeps.afterLoss(Math.min(record.timestamp() - 1, startMillis));
     }
     Changelog changelog = changelog(record.partition());
     long offset = offsetBase + record.offset();
@@ -188,6 +191,7 @@ final class CollectionWriter implements AutoCloseable {
   /** Returns whether no partition, not even a new one, has unread records of an ended snapshot. */
   private boolean isRead(SnapshotCoverage snapshot) {
     try {
+      losses.checkTopicId();
       return log.isRead(ends.computeIfAbsent(snapshot, any -> log.ends()), losses::next)
           && log.beginnings().entrySet().stream()
               .allMatch(first -> first.getValue() <= losses.next(first.getKey()));

@@ -29,8 +29,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 /**
  * Consumes change events from the Kafka topics with a given prefix, and writes each exactly once to
  * the data lake's Parquet files. It resumes at the offsets in the files' names. The offsets are
- * also committed to Kafka for tools that monitor the lag. Uses one thread. Its memory is limited by
- * one poll.
+ * also committed to Kafka for tools that monitor the lag. Uses one thread. Its heap is limited by
+ * one poll, and DuckDB sorts the keys of a sweep outside of it.
  */
 final class LakeWriter implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(200);
