@@ -222,7 +222,12 @@ final class Lake implements AutoCloseable {
       FROM %1$s WHERE %3$s IN (%2$s, '') OR coalesce(__ts_ms >= (FROM "a feed"), true)
       WINDOW "its partition" AS (PARTITION BY "_docID", __partition)),
     "last feed" AS (
-      SELECT * FROM "kept rows" QUALIFY "feed id" = first_value("feed id")
+      SELECT * REPLACE ("is read again"
+          OR coalesce(__ts_ms < max(__ts_ms) FILTER (__op = 'r') OVER "its document"
+            AND __partition <> arg_max(__partition, __ts_ms) FILTER (__op = 'r')
+              OVER "its document", false) AS "is read again")
+      FROM "kept rows" WINDOW "its document" AS (PARTITION BY "_docID")
+      QUALIFY "feed id" = first_value("feed id")
         OVER (PARTITION BY "_docID" ORDER BY "last time" DESC, __offset DESC, __ts_ms DESC))
     SELECT * FROM "last feed"
     QUALIFY row_number() OVER (PARTITION BY "_docID"
@@ -240,6 +245,7 @@ final class Lake implements AutoCloseable {
       statement.execute("CREATE VIEW " + changes + " AS " + changes(files));
       statement.execute("CREATE VIEW " + documents + " AS " + current(changes, replacingFeed));
       noteFormerFeeds(statement, collection, changes);
+      noteUnknownFeed(statement, collection, changes);
     } catch (SQLException e) { // the other collections remain readable
       unreadable.put(collection, e);
       notes.add("The collection " + collection + " cannot be read: " + firstLine(e));
@@ -269,6 +275,24 @@ final class Lake implements AutoCloseable {
       notes.add(
           "The collection %s may lack changes, because files are missing before %s"
               .formatted(collection, listed(afterGaps)));
+    }
+  }
+
+  /** Adds a note if the replacing feed has no effect, as for a new node without documents. */
+  private void noteUnknownFeed(Statement statement, String collection, String changes)
+      throws SQLException {
+    if (replacingFeed.isEmpty()) {
+      return;
+    }
+    try (ResultSet found =
+        statement.executeQuery(
+            "SELECT 1 FROM %s WHERE %s = %s LIMIT 1"
+                .formatted(changes, FEED_ID, Sql.text(replacingFeed)))) {
+      if (!found.next()) {
+        notes.add(
+            "The collection %s has no changes of the feed %s, so none of its documents is omitted"
+                .formatted(collection, replacingFeed));
+      }
     }
   }
 

@@ -165,6 +165,50 @@ class LakeAccidentsTest {
   }
 
   @Test
+  void givenANewFolderOnAnExpiredPartition_whenASnapshotSendsItsFirstRecord_thenItSweeps()
+      throws Exception {
+    log.ends.put(1, 5L);
+    log.beginnings.put(1, 5L);
+    try (CollectionWriter writer = writer()) {
+      writer.open(List.of(0, 1));
+      create("a");
+      marker("begin", 9, "0/1", "", true);
+      now += 10;
+      partition = 1;
+      send("r", "b", 2, "'b'", "asOf", "9");
+      partition = 0;
+      marker("end", 9, "0/1", "", true);
+      for (ConsumerRecord<byte[], byte[]> record : topic) {
+        writer.add(record);
+      }
+      writer.finish();
+      writer.sweep();
+    }
+
+    assertThat(names()).containsExactly("b");
+  }
+
+  /** A running consumer continues at its offsets, so it skips the new topic's first records. */
+  @Test
+  void givenATopicThatIsCreatedAgainWhileItIsRead_whenASnapshotEnds_thenItRemovesNothing()
+      throws Exception {
+    create("a", "b");
+    run(0);
+    try (CollectionWriter writer = writer()) {
+      writer.open(List.of(0));
+      log.id = "second";
+      send("r", "b", 2, "'b2'", "asOf", "9");
+      marker("end", 9, "0/1", "", true);
+      writer.add(topic.get(2));
+      writer.add(topic.get(3));
+      writer.finish();
+      assertThatThrownBy(writer::sweep).hasMessageContaining("created again");
+    }
+
+    assertThat(names()).containsExactly("a", "b2");
+  }
+
+  @Test
   void givenAnOutageLongerThanTombstonesLast_whenRecordsAreMissing_thenTheWriterStops()
       throws Exception {
     log.tombstoneMillis = OptionalLong.of(60_000);
@@ -253,6 +297,28 @@ class LakeAccidentsTest {
   }
 
   @Test
+  void givenWrongRowsInAnotherPartition_whenASnapshotSendsTheirDocuments_thenTheyAreRepaired()
+      throws Exception {
+    send("c", "a", 900, "'too high a version'");
+    send("d", "b", 900, "'deleted'");
+    partition = 1;
+    List.of("a", "b").forEach(id -> send("r", id, 1, "'" + id + "'", "asOf", "5"));
+    run(0, 1);
+
+    assertThat(names()).containsExactly("a", "b");
+  }
+
+  @Test
+  void givenAReplacingFeedWithoutChanges_whenQueried_thenItIsReportedAsIneffective()
+      throws Exception {
+    create("a");
+    run(0);
+
+    assertThat(values("name", "g")).containsExactly("a");
+    assertThat(notes("g")).singleElement().asString().contains("no changes of the feed g");
+  }
+
+  @Test
   void givenAFeedThatReturns_whenQueried_thenItIsNotIgnored() throws Exception {
     create("a");
     feed = "g";
@@ -321,13 +387,16 @@ class LakeAccidentsTest {
     return lake.resolve("User/__partition=0").resolve(new ChangelogFile(offset, offset).name());
   }
 
-  private void run(Integer... partitions) throws IOException, SQLException {
+  private CollectionWriter writer() throws IOException, SQLException {
     var options =
         new WriterOptions(
             1_000, Duration.ZERO, acceptsLoss, new SweepRule(50, confirmed, ""), newColumns);
-    try (var writer =
-        new CollectionWriter(
-            TOPIC, lake.resolve("User"), log, options, duck, () -> Instant.ofEpochMilli(now))) {
+    return new CollectionWriter(
+        TOPIC, lake.resolve("User"), log, options, duck, () -> Instant.ofEpochMilli(now));
+  }
+
+  private void run(Integer... partitions) throws IOException, SQLException {
+    try (CollectionWriter writer = writer()) {
       Map<Integer, Long> starts = writer.open(List.of(partitions));
       for (ConsumerRecord<byte[], byte[]> record : topic) {
         if (record.offset() >= starts.getOrDefault(record.partition(), Long.MAX_VALUE)) {
