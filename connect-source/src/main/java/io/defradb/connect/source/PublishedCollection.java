@@ -125,6 +125,11 @@ public final class PublishedCollection {
     }
   }
 
+  /** Passes on the DocIDs of the evicted documents whose markers are left, in any order. */
+  public void listEvicted(Consumer<String> docIds) throws InterruptedException {
+    lookup.listEvicted(docIds);
+  }
+
   /** Returns the current states of at most {@link DocumentLookup#DOCUMENTS_MAX} documents. */
   public List<DocumentLookup.Found> find(List<String> docIds) throws InterruptedException {
     return lookup.find(docIds);

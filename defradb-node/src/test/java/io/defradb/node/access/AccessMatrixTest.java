@@ -48,6 +48,7 @@ class AccessMatrixTest {
           "GET /ccip/{sender}/{data}",
           "GET /changes",
           "GET /changes/documents/{docID}",
+          "GET /changes/evicted",
           "GET /changes/info",
           "GET /changes/snapshot",
           "POST /changes/lookup",

@@ -88,19 +88,20 @@ class WrongRowsTest {
   void givenEvictedDocuments_whenRepaired_thenMarkersDecideAndNoRowGoes() throws Exception {
     create(node, "right");
     String outdated = create(node, "outdated");
-    String unmarked = create(node, "unmarked");
+    String lost = create(node, "lost");
     try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
       List<SourceRecord> records = pipeline.take(3);
-      Pipeline.rename(records, unmarked, INVENTED);
+      Pipeline.rename(records, lost, INVENTED);
       pipeline.copy.write(records);
       setAge(node, outdated, 2);
       pipeline.take(1);
-      evictAll();
+      evictAll("1", "1", "2");
 
-      Outcome outcome = pipeline.repair().expect(1, "1 evicted, 1 unverifiable, 1 stale");
+      Outcome outcome =
+          pipeline.repair().expect(1, "1 evicted, 1 unverifiable, 1 missing, 1 stale");
 
       assertThat(outcome.samples())
-          .containsExactly("unverifiable " + INVENTED, "stale " + outdated);
+          .containsExactly("unverifiable " + INVENTED, "missing " + lost, "stale " + outdated);
       assertThat(outcome.text()).contains("The node evicts documents");
       assertThat(pipeline.signals).doesNotExist();
 
@@ -116,7 +117,35 @@ class WrongRowsTest {
     }
   }
 
-  private void evictAll() throws InterruptedException {
+  @Test
+  void givenAnEvictedDocumentWithoutARow_whenItsMarkerMayBeOfADelete_thenItIsUnverifiable()
+      throws Exception {
+    create(node, "right");
+    String deleted = create(node, "deleted");
+    String lost = create(node, "lost");
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
+      pipeline.copy.write(pipeline.take(3).stream().filter(of(lost).negate()).toList());
+      mutate(node, "delete_User(docID: \"" + deleted + "\")");
+      pipeline.deliver(1);
+      evictAll("1", "1");
+
+      Outcome outcome = Pipeline.run(pipeline.arguments("--json", "--wait", "1"));
+
+      assertThat(outcome.expect(1, "1 evicted, 1 unverifiable, 1 missing").samples())
+          .containsExactly("unverifiable " + deleted, "missing " + lost);
+      String filter = "collection.filter={\"User\":{\"age\":{\"_lt\":100}}}";
+      Pipeline.run(pipeline.arguments("--json", "--wait", "0", "--set", filter))
+          .expect(3, "1 evicted, 2 unverifiable");
+      call(
+          "PUT",
+          "/retention/User",
+          "{\"evictAfter\":\"1h\",\"dropUnconfirmed\":true,\"writeOnce\":true}");
+      pipeline.compare().expect(3, "1 evicted, 2 unverifiable");
+    }
+  }
+
+  /** Evicts all users, which have these ages unless they are deleted. */
+  private void evictAll(String... ages) throws InterruptedException {
     try (DefraNode keeper =
             DefraNode.builder()
                 .development()
@@ -126,7 +155,7 @@ class WrongRowsTest {
         DefraClient client = DefraClient.connect(keeper.url().toString())) {
       client.addSchema(Pipeline.USER);
       node.setReplicator(keeper.peerAddresses().get(0), List.of("User"), Map.of());
-      Pipeline.awaitAges(client, "1", "1", "2");
+      Pipeline.awaitAges(client, ages);
       String keepers = "[" + client.call("GET", "/p2p/info", null) + "]";
       call("PUT", "/retention/User", "{\"evictAfter\":\"1s\",\"keepers\":" + keepers + "}");
       Pipeline.until(
@@ -134,7 +163,9 @@ class WrongRowsTest {
             for (var consumer : node.call("GET", "/changes/consumers", null)) {
               node.releaseChanges(consumer.path("name").asText());
             }
-            return node.graphql("{ User { age } }", Map.of()).path("User").isEmpty();
+            return node.graphql("{ User(showDeleted: true) { age } }", Map.of())
+                .path("User")
+                .isEmpty();
           });
     }
   }

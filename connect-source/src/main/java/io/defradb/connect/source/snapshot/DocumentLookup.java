@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.function.Consumer;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
@@ -48,10 +49,17 @@ public final class DocumentLookup {
    *
    * @param heads its latest commits; empty if the node does not know them
    * @param seq its latest entry in the feed; 0 if the node does not know it
+   * @param isUnchanged whether it was evicted, and is known never to have been changed or deleted
    * @param asOf the position of the feed at which the node was asked
    */
   public record Found(
-      String docId, State state, List<String> heads, long seq, String feedId, long asOf) {}
+      String docId,
+      State state,
+      List<String> heads,
+      long seq,
+      boolean isUnchanged,
+      String feedId,
+      long asOf) {}
 
   /**
    * A document as a snapshot shows it.
@@ -68,7 +76,10 @@ public final class DocumentLookup {
 
   /** Returns the states of at most {@link #DOCUMENTS_MAX} documents, in the order of their IDs. */
   public List<Found> find(List<String> docIds) throws InterruptedException {
-    JsonNode response = request(docIds);
+    ObjectNode body = JsonNodeFactory.instance.objectNode().put("collection", collection);
+    docIds.forEach(body.putArray("docIDs")::add);
+    JsonNode response =
+        request("POST", "/changes/lookup", body.toString().getBytes(StandardCharsets.UTF_8));
     List<Found> found = new ArrayList<>();
     for (JsonNode document : response.path("documents")) {
       List<String> heads = new ArrayList<>();
@@ -79,18 +90,32 @@ public final class DocumentLookup {
               State.valueOf(document.path("state").asText().toUpperCase(Locale.ROOT)),
               heads,
               document.path("seq").asLong(),
+              document.path("unchanged").asBoolean(),
               response.path("feedId").asText(),
               response.path("seq").asLong()));
     }
     return found;
   }
 
-  private JsonNode request(List<String> docIds) throws InterruptedException {
-    ObjectNode body = JsonNodeFactory.instance.objectNode().put("collection", collection);
-    docIds.forEach(body.putArray("docIDs")::add);
+  /** Passes on the DocIDs of the evicted documents that have a marker and pass the DocID lists. */
+  public void listEvicted(Consumer<String> docIds) throws InterruptedException {
+    String path = "/changes/evicted?collection=" + DefraClient.encode(collection) + "&from=";
+    String next = "";
+    do {
+      JsonNode page = request("GET", path + DefraClient.encode(next), null);
+      for (JsonNode docId : page.path("docIDs")) {
+        if (filter.hasDocument(docId.asText())) {
+          docIds.accept(docId.asText());
+        }
+      }
+      next = page.path("next").asText();
+    } while (!next.isEmpty());
+  }
+
+  private JsonNode request(String method, String path, byte @Nullable [] body)
+      throws InterruptedException {
     try {
-      return client.call(
-          "POST", "/changes/lookup", body.toString().getBytes(StandardCharsets.UTF_8));
+      return client.call(method, path, body);
     } catch (NodeRefusal e) {
       if (e.status() != 404) {
         throw e;

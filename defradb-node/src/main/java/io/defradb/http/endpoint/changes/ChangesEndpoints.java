@@ -21,6 +21,7 @@ public final class ChangesEndpoints {
         new SnapshotEndpoint(feed, graphqlParser),
         new DocumentHistoryEndpoint(feed),
         new LookupEndpoint(feed, database),
+        new EvictedDocumentsEndpoint(database),
         new FeedInfoEndpoint(feed),
         new ListConsumersEndpoint(feed),
         new PutConsumerEndpoint(feed),

@@ -21,6 +21,8 @@ public record Row(
   /** The place at which a row was read. */
   public enum Side {
     NODE,
+    /** The node has only the marker of the evicted document. */
+    MARKER,
     TABLE,
     /** The table had the row at the previous reading. */
     EARLIER
@@ -32,6 +34,10 @@ public record Row(
   /** Creates a row of a table. Its IDs can be any text, because other programs can write them. */
   public static Row ofTable(String docId, String feed, long seq, String cid, long[] values) {
     return new Row(Side.TABLE, cut(docId), cut(feed), seq, List.of(cut(cid)), values);
+  }
+
+  public static Row ofMarker(String docId) {
+    return new Row(Side.MARKER, docId, "", 0, List.of(), new long[0]);
   }
 
   private static String cut(String id) {

@@ -242,8 +242,8 @@ public final class Comparison {
       }
       if (collections.stream().anyMatch(PublishedCollection::evicts)) {
         notes.add(
-            "The node evicts documents. Their values are not compared, and an evicted document"
-                + " without a row is not noticed.");
+            "The node evicts documents. Their values are not compared, and a missing row is"
+                + " noticed only while the document's marker is left.");
       }
     }
 

@@ -14,6 +14,7 @@ final class DocumentRows {
 
   @Nullable Row row;
   long rowCount;
+  boolean hasMarker;
   private @Nullable Row earlier;
 
   DocumentRows(String docId) {
@@ -23,6 +24,7 @@ final class DocumentRows {
   void add(Row next) {
     switch (next.side()) {
       case NODE -> expected.add(next);
+      case MARKER -> hasMarker = true;
       case EARLIER -> earlier = next;
       case TABLE -> {
         rowCount++;
@@ -33,9 +35,14 @@ final class DocumentRows {
     }
   }
 
+  /** Returns whether a node has the document or its marker. */
+  boolean isAtNode() {
+    return hasMarker || !expected.isEmpty();
+  }
+
   /** Returns whether the previous reading has left this document undecided. */
   boolean wasOpen() {
-    return earlier != null || !expected.isEmpty();
+    return earlier != null || isAtNode();
   }
 
   /** Returns whether the table has received an event for it since the previous reading. */

@@ -94,7 +94,7 @@ final class Judge {
               .min(mostRelevantFirst(document))
               .orElseThrow();
       Row row = document.row;
-      decisions.add(row == null ? withoutRow(answer) : withRow(document, row, answer));
+      decisions.add(row == null ? withoutRow(document, answer) : withRow(document, row, answer));
     }
     return decisions;
   }
@@ -140,23 +140,37 @@ final class Judge {
         .thenComparing(Answer::state);
   }
 
-  /** Decides about a document that existed at the consistent point, and has no row. */
-  private Decision withoutRow(Answer now) throws InterruptedException {
-    boolean isGone =
+  /** Decides about a document without a row that the snapshot or a marker names. */
+  private Decision withoutRow(DocumentRows document, Answer now) throws InterruptedException {
+    boolean isInSnapshot = !document.expected.isEmpty();
+    boolean hasChanged = now.found().seq() > now.node().point();
+    boolean isNewer =
         switch (now.state()) {
           case DELETED, ERASED, ABSENT -> true;
           case PRESENT ->
               hasValueFilter
-                  && now.found().seq() > now.node().point()
+                  && (hasChanged || !isInSnapshot)
                   && !now.node().collection().passesFilters(now.found().docId());
-          case EVICTED, UNKNOWN -> false;
+          case EVICTED -> hasChanged && !isInSnapshot;
+          case UNKNOWN -> false;
         };
-    if (isGone) {
+    if (isNewer) {
       return now.accept(Verdict.NEWER);
     }
+    boolean isEvicted = now.state() != State.PRESENT;
+    boolean needsRow =
+        !isEvicted
+            || (isInSnapshot && !hasChanged)
+            || (now.found().isUnchanged() && !hasValueFilter);
+    if (!needsRow) { // A marker has no values, and does not say whether its commit is a delete.
+      String cause = hasValueFilter ? "deleted or filtered out" : "deleted";
+      return now.decide(
+          Verdict.UNVERIFIABLE, "evicted without a row, which is right if it was " + cause, false);
+    }
+    String reason = "the table has no row" + (isEvicted ? ", and the node has evicted it" : "");
     return hasSnapshotFilter
         ? excused(now, "snapshot.filter")
-        : differs(now, Verdict.MISSING, "c", "the table has no row");
+        : differs(now, Verdict.MISSING, "c", reason);
   }
 
   private Decision withRow(DocumentRows document, Row row, Answer now) {

@@ -77,7 +77,7 @@ final class OpenDocuments implements AutoCloseable {
     if (row != null && judge.isEqual(document)) {
       decided.add(Verdict.EQUAL);
       rowsWithOmissions += row.hasOmittedValues() ? 1 : 0;
-    } else if (row != null || !document.expected.isEmpty()) {
+    } else if (row != null || document.isAtNode()) {
       return false;
     }
     hasProgressed = true;
@@ -95,6 +95,9 @@ final class OpenDocuments implements AutoCloseable {
       } else {
         open.add(finding);
         document.expected.forEach(rows::add);
+        if (document.hasMarker) {
+          rows.add(Row.ofMarker(document.docId));
+        }
         Row row = document.row;
         if (row != null) {
           rows.add(row.asEarlier());

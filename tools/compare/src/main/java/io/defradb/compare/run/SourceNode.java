@@ -23,12 +23,16 @@ record SourceNode(PublishedCollection collection, long point) {
 
   private static final int VALUE_BYTES = 64;
 
-  /** Adds the node's documents to {@code rows}, each as the row that the table should have. */
+  /**
+   * Adds the node's documents to {@code rows}, each as the row that the table should have. The
+   * markers are read afterwards, so that a document which is evicted meanwhile is not missed.
+   */
   static SourceNode read(PublishedCollection collection, LakeTable.Reading table, SortedRows rows)
       throws InterruptedException {
     var batch = new Batch(collection.feedId(), table, rows);
     long point = collection.read(batch::add);
     batch.flush();
+    collection.listEvicted(docId -> rows.add(Row.ofMarker(docId)));
     return new SourceNode(collection, point);
   }
 
