@@ -112,9 +112,9 @@ public final class CompareCommand implements Callable<Integer> {
       names = "--max-delete-percent",
       paramLabel = "N",
       description =
-          "The share of a table that a repair may delete although the node has no trace of the"
-              + " documents (default: ${DEFAULT-VALUE}).")
-  int deletePercentMax = 50;
+          "The share of a node's rows that a repair may delete although the node has no trace of"
+              + " the documents (default: iceberg.tables.max-sweep-percent, or 50).")
+  @Nullable Integer deletePercentMax;
 
   @Option(
       names = "--limit",
@@ -199,7 +199,8 @@ public final class CompareCommand implements Callable<Integer> {
       throw new IllegalArgumentException("--replacing-feed needs --lake");
     }
     long wait = waitSeconds == null ? 0 : waitSeconds;
-    if (Stream.of(wait, timeoutSeconds, everySeconds, (long) samplesMax, (long) deletePercentMax)
+    long percent = deletePercentMax == null ? 0 : deletePercentMax;
+    if (Stream.of(wait, timeoutSeconds, everySeconds, (long) samplesMax, percent)
         .anyMatch(number -> number < 0 || number > Integer.MAX_VALUE)) {
       throw new IllegalArgumentException("Numbers must be between 0 and " + Integer.MAX_VALUE);
     }
@@ -225,10 +226,10 @@ public final class CompareCommand implements Callable<Integer> {
     nodes.silentHubs().forEach(hub -> notes.add("The hub " + hub + " does not respond."));
     List<Result> results = new ArrayList<>();
     try (Tables tables = openTables(config)) {
-      Comparison.Options options = options(nodes.settings(), tables);
       for (String collection : selectCollections(nodes, tables, notes)) {
+        String topic = nodes.settings().topic(collection);
+        Comparison.Options options = options(nodes.settings(), tables, topic);
         for (List<Comparison.Node> hubs : nodes.combinations()) {
-          String topic = nodes.settings().topic(collection);
           results.add(new Comparison(collection, tables.of(topic), hubs, options).run());
         }
       }
@@ -256,14 +257,15 @@ public final class CompareCommand implements Callable<Integer> {
         : new Tables.InLake(folder, table, replacingFeed, sourceConfig);
   }
 
-  private Comparison.Options options(SourceSettings settings, Tables tables) {
+  private Comparison.Options options(SourceSettings settings, Tables tables, String topic) {
+    int percent = deletePercentMax == null ? tables.sweepPercentMax(topic) : deletePercentMax;
     String ofSource = settings.omissions().changingTransform();
     return new Comparison.Options(
         waitSeconds == null ? null : Duration.ofSeconds(waitSeconds),
         Duration.ofSeconds(timeoutSeconds),
         samplesMax,
         ofSource.isEmpty() ? tables.transform() : ofSource + " of the source",
-        repairs ? new Repair(settings.signals(), deletePercentMax) : null);
+        repairs ? new Repair(settings.signals(), percent) : null);
   }
 
   private List<String> selectCollections(Source nodes, Tables tables, List<String> notes)

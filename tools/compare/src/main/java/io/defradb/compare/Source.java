@@ -24,11 +24,16 @@ final class Source {
       SourceSettings settings = SourceSettings.of(group);
       var hubs = new HubGroup(settings.node());
       List<Hub> responding = hubs.probeAll();
-      groups.add(responding.stream().map(hub -> new Node(settings, hub)).toList());
+      groups.add(
+          responding.stream().map(hub -> new Node(settings, hub, others(hubs, hub))).toList());
       hubs.all().stream()
           .filter(hub -> !responding.contains(hub))
           .forEach(hub -> silentHubs.add(hub.toString()));
     }
+  }
+
+  private static List<Hub> others(HubGroup group, Hub hub) {
+    return group.all().stream().filter(other -> !other.equals(hub)).toList();
   }
 
   /** Returns the settings that all hub groups share. */

@@ -3,6 +3,7 @@ package io.defradb.compare;
 import io.defradb.compare.table.IcebergTable;
 import io.defradb.compare.table.LakeTable;
 import io.defradb.compare.table.ParquetFolder;
+import io.defradb.connect.consumer.SweepRule;
 import io.defradb.connect.iceberg.LazyCatalog;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
 import java.nio.file.Path;
@@ -24,6 +25,11 @@ sealed interface Tables extends AutoCloseable {
   /** Returns a transform of the writer that may change values; empty if there is none. */
   default String transform() {
     return "";
+  }
+
+  /** Returns the share of a topic's table that the writer's sweeps may remove without consent. */
+  default int sweepPercentMax(String topic) {
+    return SweepRule.DEFAULT_PERCENT;
   }
 
   @Override
@@ -59,6 +65,11 @@ sealed interface Tables extends AutoCloseable {
       return names.isBlank()
           ? regex.isEmpty() || topic.matches(regex)
           : Stream.of(names.split(",", -1)).map(String::strip).anyMatch(topic::equals);
+    }
+
+    @Override
+    public int sweepPercentMax(String topic) {
+      return settings.optionsOf(settings.tableOf(topic)).sweeps().percentMax();
     }
 
     @Override

@@ -204,6 +204,15 @@ final class Pipeline implements AutoCloseable {
     return deliverUntil(start(arguments.toArray(String[]::new)));
   }
 
+  /** Runs a repair that must request nothing. The source is not polled meanwhile. */
+  Outcome repairUnanswered(String... more) {
+    List<String> arguments = arguments("--json", "--repair", "--wait", "0");
+    arguments.addAll(List.of(more));
+    Outcome outcome = run(arguments);
+    assertThat(signals).doesNotExist();
+    return outcome;
+  }
+
   static void until(Callable<Boolean> condition) {
     await()
         .pollInSameThread()

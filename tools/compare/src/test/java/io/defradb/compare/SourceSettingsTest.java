@@ -10,6 +10,7 @@ import io.defradb.client.DefraClient;
 import io.defradb.compare.Pipeline.Outcome;
 import io.defradb.compare.TestCopy.Kind;
 import io.defradb.junit.NodeExtension;
+import io.defradb.testing.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -145,6 +146,47 @@ class SourceSettingsTest {
 
       outcome.expect(1, "1 equal; 1 equal, 1 missing");
     }
+  }
+
+  @Test
+  void givenAnEmptiedHub_whenAnotherHubHasTheDocumentOrIsDown_thenARepairKeepsTheRow()
+      throws Exception {
+    create(withUsers(), "both");
+    Pipeline.replicate(hub, other);
+    Pipeline.awaitAges(other.client(), "1");
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
+      pipeline.deliver(1);
+      truncate(hub);
+      String hubs = "--set=defradb.url=" + hub.url() + ",";
+      String any = "--max-delete-percent=100";
+
+      Outcome both = pipeline.repairUnanswered(any, hubs + other.url());
+      Outcome alone = pipeline.repairUnanswered(any, hubs + "http://127.0.0.1:" + FreePorts.next());
+
+      assertThat(both.expect(1, "1 surplus; 1 equal").text()).contains("keeps 1 rows");
+      assertThat(alone.expect(1, "1 surplus").text()).contains("because a hub that does not");
+    }
+  }
+
+  @Test
+  void givenAnEmptiedHubGroup_whenItHasASmallShareOfTheTable_thenTheOperatorMustAgree()
+      throws Exception {
+    create(withUsers(), "north");
+    create(hub.client(), "east");
+    create(other.client(), "south");
+    String[] settings = {"defradb.groups", "b", "defradb.group.b.url", other.url().toString()};
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder, settings)) {
+      pipeline.deliver(3);
+      truncate(other);
+
+      Outcome kept = pipeline.repairUnanswered();
+
+      assertThat(kept.expect(1, "2 equal, 1 surplus").text()).contains("--max-delete-percent");
+    }
+  }
+
+  private static void truncate(NodeExtension node) throws InterruptedException {
+    node.client().call("POST", "/collections/User/truncate?force=true", null);
   }
 
   private DefraClient withUsers() throws InterruptedException {

@@ -206,6 +206,36 @@ class WrongRowsTest {
     }
   }
 
+  @Test
+  void givenThatTheConnectorMustNotSweep_whenRepaired_thenARowWithoutATraceStays()
+      throws Exception {
+    String docId = create(node, "first");
+    create(node, "second");
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
+      List<SourceRecord> records = pipeline.take(2);
+      pipeline.copy.write(records);
+      Pipeline.rename(records, docId, INVENTED);
+      pipeline.copy.write(records);
+
+      Outcome kept = pipeline.repair("--set", "iceberg.tables.max-sweep-percent=0");
+
+      assertThat(kept.expect(1, "2 equal, 1 surplus").text()).contains("more than 0%");
+    }
+  }
+
+  @Test
+  void givenADroppedCollection_whenRepaired_thenTheNoteNamesTheRemedy() throws Exception {
+    create(node, "only");
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
+      pipeline.deliver(1);
+      node.removeCollections(List.of("User"), true);
+
+      Outcome kept = pipeline.repairUnanswered("--max-delete-percent", "100");
+
+      assertThat(kept.expect(1, "1 surplus").text()).contains("drop the table");
+    }
+  }
+
   private void call(String method, String path, String body) throws InterruptedException {
     node.call(method, path, body.getBytes(StandardCharsets.UTF_8));
   }

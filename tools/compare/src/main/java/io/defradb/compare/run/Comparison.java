@@ -12,7 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,8 +39,8 @@ public final class Comparison {
   private final List<String> repairNotes = new ArrayList<>();
   private long resent;
 
-  /** A node, with the source's settings for its hub group. */
-  public record Node(SourceSettings settings, Hub hub) {}
+  /** A node, with the source's settings for its hub group, and the group's other hubs. */
+  public record Node(SourceSettings settings, Hub hub, List<Hub> otherHubs) {}
 
   /**
    * The choices of the operator.
@@ -106,7 +106,7 @@ public final class Comparison {
     private final List<PublishedCollection> collections = new ArrayList<>();
     private final List<Schema> schemas = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
-    private final AtomicLong rowCount = new AtomicLong();
+    private final long[] rowsByNode = new long[nodes.size()];
     private String layout = "";
     private String version = "";
 
@@ -146,7 +146,9 @@ public final class Comparison {
         reading.scan(
             docId -> true,
             row -> {
-              rowCount.incrementAndGet();
+              for (int i = 0; i < rowsByNode.length; i++) {
+                rowsByNode[i] += collections.get(i).continuesFeed(row.feed()) ? 1 : 0;
+              }
               rows.add(row);
             });
         List<SourceNode> read = new ArrayList<>();
@@ -211,7 +213,13 @@ public final class Comparison {
       if (isOutdated()) {
         return Ending.OUTDATED;
       }
-      resent = repair.request(collection, documents.open(), rowCount.get(), repairNotes);
+      List<Repair.Group> groups =
+          IntStream.range(0, nodes.size())
+              .mapToObj(
+                  i ->
+                      new Repair.Group(collections.get(i), nodes.get(i).otherHubs(), rowsByNode[i]))
+              .toList();
+      resent = repair.request(collection, documents.open(), groups, repairNotes);
       return resent == 0
           ? Ending.SETTLED
           : settle(documents, wait.plus(repair.delay()).plus(table.commitInterval()));

@@ -1,17 +1,23 @@
 package io.defradb.compare.run;
 
+import io.defradb.connect.hubs.Hub;
+import io.defradb.connect.source.PublishedCollection;
 import io.defradb.connect.source.signal.NamedDocuments;
 import io.defradb.connect.source.signal.SignalSettings;
 import io.defradb.connect.source.snapshot.DocumentLookup;
+import io.defradb.connect.source.snapshot.DocumentLookup.Found;
+import io.defradb.connect.source.snapshot.DocumentLookup.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -23,6 +29,8 @@ public final class Repair {
   /** The source sends a document only after its next poll of an idle feed has ended. */
   private static final Duration FEED_POLL_TIME = Duration.ofSeconds(30);
 
+  private static final Set<State> GONE = Set.of(State.ABSENT, State.DELETED, State.ERASED);
+
   private final SignalSettings signals;
   private final int deletePercentMax;
 
@@ -30,9 +38,16 @@ public final class Repair {
   private record Recipient(String group, boolean deletesAbsent) {}
 
   /**
+   * A hub group, of which one hub was compared.
+   *
+   * @param rows the number of rows that the table has from the feeds which that hub continues
+   */
+  record Group(PublishedCollection compared, List<Hub> otherHubs, long rows) {}
+
+  /**
    * Checks that the source receives signals.
    *
-   * @param deletePercentMax the share of a table that may go without a delete at the node
+   * @param deletePercentMax the share of a node's rows that may go without a delete at the node
    */
   public Repair(SignalSettings signals, int deletePercentMax) {
     if (!signals.channels().contains("kafka") && !signals.channels().contains("file")) {
@@ -51,21 +66,10 @@ public final class Repair {
   /**
    * Requests the missing, stale and surplus documents, and returns their number.
    *
-   * @param rows the number of rows of the table
    * @param notes receives the reasons why documents are left out
    */
-  long request(String collection, Tally open, long rows, List<String> notes)
+  long request(String collection, Tally open, List<Group> groups, List<String> notes)
       throws IOException, InterruptedException {
-    List<Finding> surplus = open.findings(Verdict.SURPLUS);
-    long unlisted = open.count(Verdict.SURPLUS) - surplus.size();
-    long absent = surplus.stream().filter(Finding::isAbsent).count();
-    boolean mayDelete = absent == 0 || (absent + unlisted) * 100 <= rows * deletePercentMax;
-    if (!mayDelete) {
-      notes.add(
-          ("The repair keeps the rows of which the node has no trace, because they are more than"
-                  + " %d%% of the table. If the node is right, raise --max-delete-percent.")
-              .formatted(deletePercentMax));
-    }
     Map<Recipient, List<String>> docIds = new LinkedHashMap<>();
     for (Verdict verdict : List.of(Verdict.MISSING, Verdict.STALE, Verdict.SURPLUS)) {
       if (open.count(verdict) > Tally.KEPT_MAX) {
@@ -74,12 +78,26 @@ public final class Repair {
                 .formatted(Tally.KEPT_MAX));
       }
       for (Finding finding : open.findings(verdict)) {
-        if (finding.isRepairable() && (mayDelete || !finding.isAbsent())) {
+        if (finding.isRepairable()) {
           docIds
               .computeIfAbsent(
                   new Recipient(finding.group(), finding.isAbsent()), any -> new ArrayList<>())
               .add(finding.docId());
         }
+      }
+    }
+    long unlisted = open.count(Verdict.SURPLUS) - open.findings(Verdict.SURPLUS).size();
+    for (Group group : groups) {
+      List<String> absent = docIds.get(new Recipient(group.compared().settings().group(), true));
+      if (absent == null) {
+        continue;
+      }
+      String reason = whyKept(group, absent.size() + unlisted);
+      if (reason.isEmpty()) {
+        keepRowsOfOtherHubs(collection, group, absent, notes);
+      } else {
+        notes.add("The repair keeps the rows of which the node has no trace, because " + reason);
+        absent.clear();
       }
     }
     List<String> texts = new ArrayList<>();
@@ -90,11 +108,56 @@ public final class Repair {
     return docIds.values().stream().mapToLong(List::size).sum();
   }
 
+  /** Returns why the rows of a number of absent documents must stay; empty if they may go. */
+  private String whyKept(Group group, long absent) {
+    if (group.compared().documentSchema().isEmpty()) {
+      return "the node lacks their collection. If the node is right, drop the table.";
+    }
+    if (!group.otherHubs().stream().allMatch(Hub::isResponding)) {
+      return "a hub that does not respond may have or have evicted their documents.";
+    }
+    if (Math.min(absent, group.rows()) * 100 > group.rows() * deletePercentMax) {
+      return "they are more than %d%% of its rows. If the node is right, raise --max-delete-percent."
+          .formatted(deletePercentMax);
+    }
+    return "";
+  }
+
+  /** Removes the documents from the list that another hub has, or may have evicted. */
+  private static void keepRowsOfOtherHubs(
+      String collection, Group group, List<String> absent, List<String> notes)
+      throws InterruptedException {
+    for (Hub hub : group.otherHubs()) {
+      var lookup =
+          new DocumentLookup(hub.client(), collection, group.compared().settings().filter());
+      Set<String> kept = new HashSet<>();
+      for (List<String> part : parts(absent)) {
+        for (Found found : lookup.find(part)) {
+          if (!GONE.contains(found.state())) {
+            kept.add(found.docId());
+          }
+        }
+      }
+      if (absent.removeAll(kept)) {
+        notes.add(
+            "The repair keeps %d rows, because the hub %s has or may have evicted their documents."
+                .formatted(kept.size(), hub));
+      }
+    }
+  }
+
+  /** Divides DocIDs into the parts that one request or signal may name. */
+  private static List<List<String>> parts(List<String> docIds) {
+    List<List<String>> parts = new ArrayList<>();
+    for (int from = 0; from < docIds.size(); from += DocumentLookup.DOCUMENTS_MAX) {
+      parts.add(docIds.subList(from, Math.min(docIds.size(), from + DocumentLookup.DOCUMENTS_MAX)));
+    }
+    return parts;
+  }
+
   private static void addSignals(
       String collection, Recipient recipient, List<String> docIds, List<String> texts) {
-    for (int from = 0; from < docIds.size(); from += DocumentLookup.DOCUMENTS_MAX) {
-      List<String> part =
-          docIds.subList(from, Math.min(docIds.size(), from + DocumentLookup.DOCUMENTS_MAX));
+    for (List<String> part : parts(docIds)) {
       texts.add(
           new NamedDocuments(part, recipient.group(), recipient.deletesAbsent())
               .toSignal("compare-" + UUID.randomUUID(), collection));
