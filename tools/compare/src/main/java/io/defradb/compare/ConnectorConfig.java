@@ -49,12 +49,13 @@ final class ConnectorConfig {
   private static String fetch(String location, String shown)
       throws IOException, InterruptedException {
     URI url;
+    HttpRequest.Builder request;
     try {
       url = URI.create(location);
+      request = HttpRequest.newBuilder(url).timeout(TIMEOUT);
     } catch (IllegalArgumentException e) { // Its message would show a password.
       throw new IOException(shown + " is not a valid URL");
     }
-    HttpRequest.Builder request = HttpRequest.newBuilder(url).timeout(TIMEOUT);
     if (url.getUserInfo() != null) {
       byte[] login = url.getUserInfo().getBytes(StandardCharsets.UTF_8);
       request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));

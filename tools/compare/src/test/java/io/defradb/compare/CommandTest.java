@@ -55,6 +55,9 @@ class CommandTest {
       assertThatThrownBy(() -> ConnectorConfig.read(url.replace(":p@", ":wrong@"), Map.of()))
           .hasMessageContaining("401")
           .hasMessageNotContaining("wrong");
+      assertThatThrownBy(() -> ConnectorConfig.read(url.replace(":p@", ":p@ssword@"), Map.of()))
+          .hasMessageContaining("not a valid URL")
+          .hasMessageNotContaining("ssword");
     } finally {
       connect.stop(0);
     }
