@@ -224,6 +224,19 @@ class WrongRowsTest {
   }
 
   @Test
+  void givenARowWithADamagedDocId_whenTheTableIsReadAgain_thenItStillDiffers() throws Exception {
+    String docId = create(node, "only");
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
+      List<SourceRecord> records = pipeline.take(1);
+      pipeline.copy.write(records);
+      Pipeline.rename(records, docId, docId.repeat(10));
+      pipeline.copy.write(records);
+
+      Pipeline.run(pipeline.arguments("--json", "--wait", "1")).expect(1, "1 equal, 1 surplus");
+    }
+  }
+
+  @Test
   void givenADroppedCollection_whenRepaired_thenTheNoteNamesTheRemedy() throws Exception {
     create(node, "only");
     try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {

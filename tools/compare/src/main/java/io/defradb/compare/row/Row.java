@@ -40,7 +40,8 @@ public record Row(
     return new Row(Side.MARKER, docId, "", 0, List.of(), new long[0]);
   }
 
-  private static String cut(String id) {
+  /** Returns an ID of a table in the form that its row has. */
+  public static String cut(String id) {
     return id.length() > ID_CHARS_MAX ? id.substring(0, ID_CHARS_MAX) : id;
   }
 

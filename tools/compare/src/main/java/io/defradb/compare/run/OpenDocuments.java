@@ -42,7 +42,7 @@ final class OpenDocuments implements AutoCloseable {
         open.findings(verdict).forEach(finding -> docIds.add(finding.docId()));
       }
       boolean areAllNamed = docIds.size() == open.total();
-      table.scan(docId -> !areAllNamed || docIds.contains(docId), former::add);
+      table.scan(docId -> !areAllNamed || docIds.contains(Row.cut(docId)), former::add);
       rows = new SortedRows();
       open = new Tally();
       hasProgressed = false;
