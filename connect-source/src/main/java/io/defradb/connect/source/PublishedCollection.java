@@ -43,8 +43,9 @@ public final class PublishedCollection {
    * A document with the values of {@code after} in its event.
    *
    * @param heads its latest commits
+   * @param seq its latest entry in the feed
    */
-  public record Document(String docId, List<String> heads, Struct values) {}
+  public record Document(String docId, List<String> heads, long seq, Struct values) {}
 
   /** Reads the node's description of the collection, which need not exist. */
   public PublishedCollection(SourceSettings settings, DefraClient client, String name)
@@ -118,7 +119,8 @@ public final class PublishedCollection {
     try (SnapshotStream<Struct> stream = client.snapshot(query, rows)) {
       for (Change<Struct> line = stream.next(); line != null; line = stream.next()) {
         if (settings.filter().hasDocument(line.docId())) {
-          documents.accept(new Document(line.docId(), line.heads(), images.after(line)));
+          documents.accept(
+              new Document(line.docId(), line.heads(), line.seq(), images.after(line)));
         }
       }
       return stream.seq();

@@ -40,6 +40,9 @@ class SourceSettingsTest {
       """
           .formatted("long".repeat(1_000));
 
+  private static final String WITH_TRANSFORM = "--set=transforms=own";
+  private static final String TRANSFORM_TYPE = "--set=transforms.own.type=example.Transform";
+
   @RegisterExtension final NodeExtension hub = NodeExtension.create().withPeerPort();
 
   @RegisterExtension
@@ -112,6 +115,47 @@ class SourceSettingsTest {
 
       assertThat(pipeline.compare().expect(3, "1 unverifiable").text())
           .contains("skipped.operations");
+    }
+  }
+
+  @Test
+  void givenThatValuesCannotBeCompared_whenARowLacksAConcurrentCommit_thenItIsNotEqual()
+      throws Exception {
+    DefraClient node = withUsers();
+    String docId = create(node, "Ann");
+    setAge(other.client(), create(other.client(), "Ann"), 2);
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
+      pipeline.deliver(1);
+      mutate(node, "update_User(docID: \"" + docId + "\", input: {name: \"Bea\"})");
+      pipeline.deliver(1);
+      Pipeline.replicate(other, hub);
+      Pipeline.awaitAges(node, "2");
+      List<String> arguments = pipeline.arguments("--json", "--wait", "0", WITH_TRANSFORM);
+      arguments.add(TRANSFORM_TYPE);
+
+      assertThat(Pipeline.run(arguments).expect(3, "1 unverifiable").text()).contains("concurrent");
+
+      Pipeline.until(
+          () -> {
+            pipeline.copy.write(pipeline.source.poll());
+            return Pipeline.run(arguments).exitCode() == 0;
+          });
+    }
+  }
+
+  @Test
+  void givenThatValuesCannotBeCompared_whenAnUnchangedEventWasSkipped_thenTheRowIsNotStale()
+      throws Exception {
+    DefraClient node = withUsers();
+    String docId = create(node, "Ann");
+    String[] settings = {"skip.messages.without.change", "true"};
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder, settings)) {
+      pipeline.deliver(1);
+      setAge(node, docId, 1);
+
+      pipeline.compare().expect(0, "1 equal");
+      Pipeline.run(pipeline.arguments("--json", "--wait", "0", WITH_TRANSFORM, TRANSFORM_TYPE))
+          .expect(3, "1 unverifiable");
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.List;
  * A row of a table, or a document of a node as the row that it should be.
  *
  * @param feed the feed of the row's event, or the node's feed
- * @param seq the version of the row's event; 0 for a document
+ * @param seq the version of the row's event, or the document's latest entry
  * @param commits the row's commit, or the document's latest commits
  * @param values a {@link ValueHash} for each compared column
  */

@@ -3,6 +3,7 @@ package io.defradb.compare.run;
 import io.defradb.compare.row.Row;
 import io.defradb.compare.row.ValueHash;
 import io.defradb.connect.source.filter.CollectionFilters;
+import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.settings.ChangeFilter;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.snapshot.DocumentLookup.Found;
@@ -61,7 +62,17 @@ final class Judge {
     return row != null
         && document.rowCount == 1
         && document.expected.stream()
-            .anyMatch(it -> hasCommit(row, it) && otherValues(row, it).isEmpty());
+            .anyMatch(
+                it ->
+                    hasCommit(row, it) && otherValues(row, it).isEmpty() && !mayLackMerge(row, it));
+  }
+
+  /** Returns whether the row is older than a concurrent commit whose values cannot be compared. */
+  private boolean mayLackMerge(Row row, Row expected) {
+    return expected.commits().size() > 1
+        && (columns.isEmpty() || row.hasOmittedValues())
+        && DerivedFeeds.nodeFeedId(row.feed()).equals(expected.feed())
+        && row.seq() < expected.seq();
   }
 
   private boolean hasCommit(Row row, Row expected) {
@@ -215,7 +226,12 @@ final class Judge {
 
   private Decision stale(Row row, Row expected, Answer now) {
     if (!hasCommit(row, expected)) {
-      return differs(now, Verdict.STALE, "u", otherCommit(row, expected.commits()));
+      return filter.isUnchangedSkipped()
+          ? excused(now, "skip.messages.without.change")
+          : differs(now, Verdict.STALE, "u", otherCommit(row, expected.commits()));
+    }
+    if (otherValues(row, expected).isEmpty()) {
+      return now.decide(Verdict.UNVERIFIABLE, "the row may lack a concurrent commit", false);
     }
     String reason =
         expected.values()[0] == ValueHash.UNFIT

@@ -67,7 +67,13 @@ record SourceNode(PublishedCollection collection, long point) {
         for (int i = 0; i < documents.size(); i++) {
           Document document = documents.get(i);
           rows.add(
-              new Row(Row.Side.NODE, document.docId(), feedId, 0, document.heads(), hashes.get(i)));
+              new Row(
+                  Row.Side.NODE,
+                  document.docId(),
+                  feedId,
+                  document.seq(),
+                  document.heads(),
+                  hashes.get(i)));
         }
       } catch (IOException e) {
         throw new UncheckedIOException(e);
