@@ -10,9 +10,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -42,6 +44,10 @@ final class LossCheck {
   private final boolean isLossFatal;
   private final Retries queries;
   private final Map<Integer, Long> beginnings = new HashMap<>();
+
+  /** The partitions that were moved past lost records, and have delivered no record since. */
+  private final Set<Integer> trimmed = new HashSet<>();
+
   private OptionalLong tombstoneMillis = OptionalLong.empty();
   private boolean mayReadSettings = true;
   private long dueNanos = System.nanoTime();
@@ -84,11 +90,23 @@ final class LossCheck {
     }
     batch.identify(id);
     if (id.equals(stored.topicId())) {
+      batch.noteBeginnings(stored.beginnings());
       return stored;
     }
     reportLoss(createdAgain());
     table.restartTopic(stored.topicId(), id);
     return table.progress();
+  }
+
+  /**
+   * Returns the time before which a partition has lost no tombstone. A partition that the table has
+   * never opened is newer than the others, and can have the deletes of their documents.
+   */
+  static long readMillis(CurrentStateTable.Progress stored, int partition) {
+    Map<Integer, Long> times = stored.readMillis();
+    // A new table misses no tombstone, because compaction first removes the earlier records.
+    return times.getOrDefault(
+        partition, times.values().stream().min(Long::compare).orElse(System.currentTimeMillis()));
   }
 
   /** Returns the failure for a partition that continues before the table's offset. */
@@ -120,36 +138,24 @@ final class LossCheck {
   boolean check(SinkRecord record) {
     int partition = record.originalKafkaPartition();
     long expected = batch.next(partition);
-    followsLoss = expected == 0 && record.originalKafkaOffset() > 0 && mayBeTrimmed(partition);
-    if (expected == 0 || !batch.readMillis().containsKey(partition)) {
-      // The compaction that starts a tombstone's time also removes the document's earlier records.
-      batch.markRead(partition, System.currentTimeMillis());
-    }
-    // One offset may be the marker of a transaction.
-    if (expected > 0
-        && record.originalKafkaOffset() > expected + 1
-        && !checkGap(partition, expected, record.originalKafkaOffset())) {
+    long offset = record.originalKafkaOffset();
+    followsLoss = trimmed.contains(partition);
+    if (offset > expected && !checkGap(partition, expected, offset)) {
       return false;
     }
+    trimmed.remove(partition);
     if (record.timestamp() != null) {
       batch.markRead(partition, Math.min(record.timestamp(), System.currentTimeMillis()));
     }
     return true;
   }
 
-  /** Returns false if the broker says that a partition still has its first offset. */
-  private boolean mayBeTrimmed(int partition) {
-    if (!beginnings.containsKey(partition) && broker.hasAddress() && !broker.isFailing()) {
-      try {
-        beginnings.putAll(broker.endsOf(topic).beginnings());
-      } catch (KafkaException e) {
-        broker.noteFailure();
-      }
-    }
-    return beginnings.getOrDefault(partition, 1L) > 0;
-  }
-
   private boolean checkGap(int partition, long expected, long offset) {
+    if (batch.topicId() == null && (expected == 0 || offset == expected + 1)) {
+      // Old topics and transactions have such gaps. The watch warns of the missing broker.
+      followsLoss = expected == 0;
+      return true;
+    }
     if (isLossFatal && !broker.hasAddress()) {
       throw new ConnectException(
           ("The table %s continues %s-%d at offset %d instead of %d, and only the broker knows"
@@ -160,11 +166,22 @@ final class LossCheck {
       followsLoss = true;
       return !isLossFatal;
     }
-    long read = Objects.requireNonNull(batch.readMillis().get(partition));
-    long now = System.currentTimeMillis();
+    followsLoss |= expected == 0 && beginnings.getOrDefault(partition, 0L) > 0;
     if (checkBeginning(partition)) {
       followsLoss = true;
-    } else if (now - read > tombstoneMillis.orElse(Long.MAX_VALUE)) {
+    } else {
+      checkTombstones(partition, offset);
+    }
+    return true;
+  }
+
+  /** Reports expired tombstones if they can be why a partition has no record before an offset. */
+  private void checkTombstones(int partition, long offset) {
+    long first = Math.max(batch.next(partition), beginnings.getOrDefault(partition, 0L));
+    long read = Objects.requireNonNull(batch.readMillis().get(partition));
+    long now = System.currentTimeMillis();
+    // A single offset may be the marker of a transaction. A delete and its tombstone have two.
+    if (offset > first + 1 && now - read > tombstoneMillis.orElse(Long.MAX_VALUE)) {
       reportLoss(
           ("The table %s has %s-%d as of %s, and compaction has removed later records. The topic"
                   + " keeps tombstones for %d ms (delete.retention.ms), so deletes and erasures may"
@@ -173,7 +190,6 @@ final class LossCheck {
                   name, topic, partition, Instant.ofEpochMilli(read), tombstoneMillis.getAsLong()));
       batch.markRead(partition, now);
     }
-    return true;
   }
 
   private boolean queryBeginnings() {
@@ -188,7 +204,11 @@ final class LossCheck {
   private boolean checkBeginning(int partition) {
     long expected = batch.next(partition);
     long beginning = beginnings.getOrDefault(partition, 0L);
-    boolean isLost = expected > 0 && beginning > expected + 1;
+    // A new table begins with the records that are left. Earlier releases stop before a marker.
+    boolean isExcused =
+        beginning <= batch.beginnings().getOrDefault(partition, 0L)
+            && (expected == 0 || beginning == expected + 1);
+    boolean isLost = beginning > expected && !isExcused;
     if (isLost) {
       reportLoss(
           "The table %s has %s-%d up to offset %d, but the topic has deleted the records before %d"
@@ -216,31 +236,80 @@ final class LossCheck {
       }
       requireSameTopic(broker.topicId(topic));
       querySettings();
-      if (isLossFatal) { // The next record of an idle partition may never come.
-        beginnings.putAll(broker.endsOf(topic).beginnings());
-        batch.starts().keySet().forEach(this::checkBeginning);
-      }
+      Map<Integer, Long> ends = broker.endsOf(topic).ends();
+      checkBeginnings(ends);
+      passMarkers(ends);
       Duration quarter = Duration.ofMillis(tombstoneMillis.orElse(Long.MAX_VALUE) / 4);
       if (tombstoneMillis.isPresent()) {
-        noteIdlePartitions(quarter);
+        noteIdlePartitions(ends, quarter);
       }
       dueNanos = System.nanoTime() + min(INTERVAL, max(INTERVAL_MIN, quarter)).toNanos();
     } catch (ConnectException e) {
       throw e;
     } catch (KafkaException e) {
-      LOG.warn(
-          "Asking the broker about the topic {} failed, so the table {} does not notice if the topic"
-              + " is created again: {}",
-          topic,
-          name,
-          e.getMessage());
-      broker.noteFailure();
+      noteFailure(e);
+    }
+  }
+
+  private void noteFailure(KafkaException cause) {
+    LOG.warn(
+        "Asking the broker about the topic {} failed, so the table {} may not notice if the topic"
+            + " loses records or is created again: {}",
+        topic,
+        name,
+        cause.getMessage());
+    broker.noteFailure();
+  }
+
+  /** Looks for deleted records, because the next record of an idle partition may never come. */
+  private void checkBeginnings(Map<Integer, Long> ends) {
+    TopicEnds log = broker.endsOf(topic);
+    beginnings.putAll(log.beginnings());
+    for (int partition : batch.starts().keySet()) {
+      long beginning = beginnings.getOrDefault(partition, 0L);
+      if (isLossFatal) {
+        checkBeginning(partition);
+      }
+      if (beginning > batch.next(partition)
+          && log.isRead(Map.of(partition, ends.getOrDefault(partition, 0L)), any -> beginning)) {
+        if (checkBeginning(partition)) {
+          trimmed.add(partition);
+        }
+        batch.advance(partition, beginning);
+      }
+    }
+  }
+
+  /**
+   * Adds the transaction markers at the ends of partitions to the batch. Connect does not deliver
+   * them, and a marker that retention has deleted cannot be told from a lost record.
+   */
+  void passMarkersBeforeCommit() {
+    if (batch.topicId() != null && !broker.isFailing()) {
+      try {
+        passMarkers(broker.endsOf(topic).ends());
+      } catch (KafkaException e) {
+        noteFailure(e);
+      }
+    }
+  }
+
+  private void passMarkers(Map<Integer, Long> ends) {
+    TopicEnds log = broker.endsOf(topic);
+    for (int partition : batch.starts().keySet()) {
+      long next = batch.next(partition);
+      if (ends.getOrDefault(partition, 0L) == next + 1
+          && !log.mayHaveRecords(partition, next, next + 1)
+          && log.beginnings().getOrDefault(partition, 0L) <= next) {
+        batch.advance(partition, next + 1);
+      }
     }
   }
 
   private void requireSameTopic(String id) {
     String known = batch.topicId();
     if (known == null) {
+      noteBeginnings();
       batch.identify(id);
       batch.force(); // A table of an earlier release may get no further record of this topic.
     } else if (!known.equals(id)) {
@@ -249,6 +318,23 @@ final class LossCheck {
               + (isLossFatal
                   ? REMEDY
                   : ". Restart the tasks, which then begin at its first record"));
+    }
+  }
+
+  /** Stores what retention has deleted so far, so that later deletions count as losses. */
+  private void noteBeginnings() {
+    batch.noteBeginnings(broker.endsOf(topic).beginnings());
+    for (int partition : batch.starts().keySet()) {
+      long beginning = batch.beginnings().getOrDefault(partition, 0L);
+      if (beginning > batch.next(partition)) {
+        LOG.warn(
+            "{}-{} has deleted its offsets before {}, so the table {} may lack changes until the"
+                + " source sends a new snapshot",
+            topic,
+            partition,
+            beginning,
+            name);
+      }
     }
   }
 
@@ -268,14 +354,14 @@ final class LossCheck {
   }
 
   /** Marks the partitions that were read to their ends, and has that stored after each period. */
-  private void noteIdlePartitions(Duration period) {
+  private void noteIdlePartitions(Map<Integer, Long> ends, Duration period) {
     long now = System.currentTimeMillis();
     TopicEnds log = broker.endsOf(topic);
-    Map<Integer, Long> ends = log.ends();
     for (int partition : batch.starts().keySet()) {
       long next = batch.next(partition);
       long end = ends.getOrDefault(partition, 0L);
       if (next >= end || !log.mayHaveRecords(partition, next, end)) {
+        checkTombstones(partition, end);
         batch.markRead(partition, now);
       }
     }

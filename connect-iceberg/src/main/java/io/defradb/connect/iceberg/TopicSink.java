@@ -79,10 +79,8 @@ final class TopicSink {
           for (TopicPartition partition : partitions) {
             long start = stored.offsets().getOrDefault(partition.partition(), 0L);
             batch.open(partition.partition(), start);
-            Long read = stored.readMillis().get(partition.partition());
-            if (read != null) {
-              batch.markRead(partition.partition(), read);
-            }
+            batch.markRead(
+                partition.partition(), LossCheck.readMillis(stored, partition.partition()));
             starts.put(partition, start);
             if (start > 0) {
               resumed.add(partition.partition());
@@ -172,12 +170,17 @@ final class TopicSink {
 
   /** Commits the batch, and returns whether it was not empty and is now in the table. */
   boolean commit(BooleanSupplier hasTime) {
-    if (oldestNanos.isEmpty() || !writes.attempt(() -> table.write(batch, hasTime))) {
+    if (oldestNanos.isEmpty() || !writes.attempt(() -> write(hasTime))) {
       return false;
     }
     oldestNanos = OptionalLong.empty();
     maintenanceDueNanos = System.nanoTime();
     return true;
+  }
+
+  private boolean write(BooleanSupplier hasTime) throws IOException {
+    losses.passMarkersBeforeCommit();
+    return table.write(batch, hasTime);
   }
 
   /**

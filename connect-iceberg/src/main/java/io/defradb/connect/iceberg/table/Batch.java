@@ -33,6 +33,7 @@ public final class Batch {
   private final Map<Integer, String> deleted = new HashMap<>();
 
   private @Nullable String topicId;
+  private Map<Integer, Long> beginnings = Map.of();
   private boolean isForced;
   private long bytes;
 
@@ -58,6 +59,16 @@ public final class Batch {
   /** Names the broker's ID of the topic that the offsets belong to. */
   public void identify(String id) {
     topicId = id;
+  }
+
+  /** Names the first offset of each partition at the time when the table learned the topic's ID. */
+  public void noteBeginnings(Map<Integer, Long> first) {
+    beginnings = Map.copyOf(first);
+  }
+
+  /** Returns the offsets of {@link #noteBeginnings}. */
+  public Map<Integer, Long> beginnings() {
+    return beginnings;
   }
 
   /** Returns the ID of the topic; null = not known. */

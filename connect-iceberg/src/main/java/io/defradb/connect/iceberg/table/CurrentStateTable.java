@@ -44,11 +44,15 @@ public final class CurrentStateTable {
    * Says how far a table has read its topic.
    *
    * @param topicId the broker's ID of the topic, null = not known
+   * @param beginnings the offsets of {@link Batch#noteBeginnings}
    * @param offsets the next offset of each partition from which the table has records
    * @param readMillis the times of {@link Batch#markRead}
    */
   public record Progress(
-      @Nullable String topicId, Map<Integer, Long> offsets, Map<Integer, Long> readMillis) {}
+      @Nullable String topicId,
+      Map<Integer, Long> beginnings,
+      Map<Integer, Long> offsets,
+      Map<Integer, Long> readMillis) {}
 
   public CurrentStateTable(
       Supplier<Catalog> catalog,
@@ -75,12 +79,13 @@ public final class CurrentStateTable {
   public Progress progress() {
     Commits table = load();
     if (table == null) {
-      return new Progress(null, Map.of(), Map.of());
+      return new Progress(null, Map.of(), Map.of(), Map.of());
     }
     TableVersion version = table.latest();
     requireTopic(version, topic);
     Position position = version.position();
-    return new Progress(position.topicId(), position.offsets(), position.readMillis());
+    return new Progress(
+        position.topicId(), position.beginnings(), position.offsets(), position.readMillis());
   }
 
   /** Keeps the rows, and forgets the offsets unless another writer has changed the topic's ID. */

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param topic the table's topic, null = not known yet
  * @param topicId the broker's ID of that topic, null = not known
+ * @param beginnings the first offset of each partition when the table learned that ID; absent = 0
  * @param offsets the next offset of each partition of the topic
  * @param readMillis for each partition, a time before which no tombstone that the table needs and
  *     lacks was written or compacted
@@ -41,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 record Position(
     @Nullable String topic,
     @Nullable String topicId,
+    Map<Integer, Long> beginnings,
     Map<Integer, Long> offsets,
     Map<Integer, Long> readMillis,
     String feed,
@@ -56,8 +58,8 @@ record Position(
 
   static final Position START =
       new Position(
-          null, null, Map.of(), Map.of(), "", 0, 0, Set.of(), Map.of(), List.of(), 0, List.of(),
-          null, 0);
+          null, null, Map.of(), Map.of(), Map.of(), "", 0, 0, Set.of(), Map.of(), List.of(), 0,
+          List.of(), null, 0);
   static final String PROPERTY = "defradb.position";
   private static final int SPANS_MAX = 64;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -74,6 +76,7 @@ record Position(
   record Deleted(String location, long count, long seq) {}
 
   Position {
+    beginnings = Map.copyOf(beginnings);
     offsets = Map.copyOf(offsets);
     readMillis = Map.copyOf(readMillis);
     pastFeeds = Set.copyOf(pastFeeds);
@@ -126,7 +129,10 @@ record Position(
     return with(
         next -> {
           next.topic = name;
-          next.topicId = topicId == null ? batch.topicId() : topicId;
+          if (topicId == null) {
+            next.topicId = batch.topicId();
+            next.beginnings = batch.beginnings();
+          }
           batch.ends().forEach((partition, end) -> next.offsets.merge(partition, end, Math::max));
           batch
               .readMillis()
@@ -146,6 +152,7 @@ record Position(
     return with(
         next -> {
           next.topicId = id;
+          next.beginnings = Map.of();
           next.offsets.clear();
           next.readMillis.clear();
           next.spans.replaceAll((any, span) -> span.inNewTopic());
@@ -209,6 +216,7 @@ record Position(
   private static final class Builder {
     @Nullable String topic;
     @Nullable String topicId;
+    Map<Integer, Long> beginnings;
     final Map<Integer, Long> offsets;
     final Map<Integer, Long> readMillis;
     String feed;
@@ -225,6 +233,7 @@ record Position(
     Builder(Position from) {
       topic = from.topic;
       topicId = from.topicId;
+      beginnings = from.beginnings;
       offsets = new HashMap<>(from.offsets);
       readMillis = new HashMap<>(from.readMillis);
       feed = from.feed;
@@ -243,6 +252,7 @@ record Position(
       return new Position(
           topic,
           topicId,
+          beginnings,
           offsets,
           readMillis,
           feed,

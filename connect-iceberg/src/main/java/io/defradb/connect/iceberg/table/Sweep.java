@@ -75,10 +75,9 @@ final class Sweep {
     FeedSpan span = position.spans().get(snapshot.feed());
     boolean isSkipped =
         span != null && span.skippedSeq() > 0 && span.skippedSeq() >= snapshot.seq();
-    // One offset may be the marker of a transaction.
     return isSkipped
             || topic.beginnings().entrySet().stream()
-                .anyMatch(first -> first.getValue() > position.next(first.getKey()) + 1)
+                .anyMatch(first -> first.getValue() > position.next(first.getKey()))
         ? "the table may lack records of that snapshot"
         : "";
   }

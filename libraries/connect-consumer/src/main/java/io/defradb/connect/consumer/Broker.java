@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * first request, and throws {@link KafkaException} if a request fails. Requests are thread-safe,
  * but the backoff is for one thread.
  */
-public final class Broker implements AutoCloseable {
+public class Broker implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration READ_WAIT = Duration.ofSeconds(2);

@@ -1,0 +1,277 @@
+package io.defradb.connect.iceberg;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.defradb.connect.consumer.Broker;
+import io.defradb.connect.consumer.TopicLog;
+import io.defradb.connect.iceberg.event.ChangeEvents;
+import io.defradb.connect.iceberg.metrics.IcebergMetrics;
+import io.defradb.connect.iceberg.settings.IcebergSettings;
+import io.defradb.connect.iceberg.table.Batch;
+import io.defradb.connect.iceberg.table.CurrentStateTable;
+import io.defradb.connect.iceberg.table.KeyCache;
+import io.defradb.connect.iceberg.table.TableCounters;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The broker tells the task which offsets retention has deleted, and how long tombstones last. */
+class LostRecordsTest extends LakeFixture {
+  private static final Duration TOMBSTONE_TIME = Duration.ofHours(1);
+
+  /** The offsets that a consumer skips, because they are markers or were compacted. */
+  private final Set<SinkRecord> hidden = new HashSet<>();
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenThatRetentionHasDeletedOneUnreadRecord_thenTheTaskFails(boolean isIdle) {
+    topic.put("b", "Bob", 1);
+    write();
+    topic.put("b", "Bob", 2);
+    if (!isIdle) {
+      topic.put("d", "Dan", 1);
+    }
+    topic.beginnings = Map.of(0, 2L);
+
+    assertThatThrownBy(this::write).hasMessageContainingAll("User-0 up to offset 1", "before 2");
+  }
+
+  @Test
+  void givenARunningTask_whenItsConsumerSkipsOneDeletedRecord_thenTheTaskFails() {
+    topic.put("b", "Bob", 1);
+    TopicSink running = write();
+    topic.put("b", "Bob", 2);
+    topic.put("d", "Dan", 1);
+    topic.beginnings = Map.of(0, 2L);
+
+    assertThatThrownBy(() -> deliver(running)).hasMessageContaining("before 2");
+  }
+
+  @Test
+  void givenTransactions_whenRetentionDeletesAMarkerAfterTheLastRecord_thenTheTableContinues()
+      throws IOException {
+    topic.put("b", "Bob", 1);
+    endTransaction();
+    topic.put("b", "Bob", 2);
+    endTransaction();
+    write();
+    topic.beginnings = Map.of(0, 4L);
+    topic.put("d", "Dan", 1);
+
+    write();
+
+    assertThat(lake.users()).containsExactly("b Bob 2", "d Dan 1");
+  }
+
+  @Test
+  void givenATableOfARelease_whenOnlyItsLastMarkerWasDeleted_thenItContinues() throws IOException {
+    topic.put("b", "Bob", 1);
+    lake.write(topic); // Without a broker, the task stores no ID of the topic.
+    endTransaction();
+    topic.beginnings = Map.of(0, 2L);
+    write();
+    topic.put("d", "Dan", 1);
+
+    write();
+
+    assertThat(lake.users()).containsExactly("b Bob 1", "d Dan 1");
+  }
+
+  @Test
+  void givenAPartitionWithoutRecordsSoFar_whenItsFirstRecordIsDeleted_thenTheTaskFails() {
+    topic.put("b", "Bob", 1);
+    write();
+    topic.put("a", "Ann", 1);
+    topic.put("c", "Cid", 1);
+    topic.beginnings = Map.of(1, 1L);
+
+    assertThatThrownBy(this::write).hasMessageContainingAll("User-1 up to offset 0", "before 1");
+  }
+
+  @Test
+  void givenANewTableOfAnOldTopic_whenALaterTaskOpensAPartition_thenItBeginsWithWhatIsLeft()
+      throws IOException {
+    topic.put("a", "Ann", 1);
+    topic.put("c", "Cid", 1);
+    topic.put("b", "Bob", 1);
+    topic.beginnings = Map.of(1, 1L);
+    deliver(open(0));
+
+    write();
+
+    assertThat(lake.users()).containsExactly("b Bob 1", "c Cid 1");
+  }
+
+  @Test
+  void givenThatAllUnreadRecordsAreLost_whenTheLossWasAcceptedOnce_thenTheTableContinues()
+      throws IOException {
+    topic.put("b", "Bob", 1);
+    write();
+    topic.put("b", "Bob", 2);
+    topic.beginnings = Map.of(0, 2L);
+    lake.settings.put("iceberg.fail-on-data-loss", "false");
+    write();
+    lake.settings.remove("iceberg.fail-on-data-loss");
+    topic.put("d", "Dan", 1);
+
+    write();
+
+    assertThat(lake.users()).containsExactly("b Bob 1", "d Dan 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenALongOutage_whenTombstonesHaveExpiredInAPartitionThatWasNeverRead_thenTheTaskFails(
+      boolean isNew) throws IOException {
+    writeLongAgo(isNew ? List.of(0) : List.of(0, 1));
+    expireDeleteInOtherPartition();
+    topic.put("a", "Ann", 1);
+
+    assertThatThrownBy(this::write).hasMessageContainingAll("User-1", "expired unread");
+  }
+
+  @Test
+  void givenALongOutage_whenNoRecordFollowsTheExpiredTombstones_thenTheTaskFails()
+      throws IOException {
+    writeLongAgo(List.of(0));
+    expireDeleteInOtherPartition();
+
+    assertThatThrownBy(this::write).hasMessageContainingAll("User-1", "expired unread");
+  }
+
+  @Test
+  void givenANewTableOfACompactedTopic_thenItsGapsAreNoLoss() throws IOException {
+    expireDeleteInOtherPartition();
+    topic.put("a", "Ann", 1);
+
+    write();
+
+    assertThat(lake.users()).containsExactly("a Ann 1");
+  }
+
+  private void endTransaction() {
+    hidden.add(topic.send("b", null));
+  }
+
+  private void expireDeleteInOtherPartition() {
+    topic.fixedPartition = 1;
+    topic.delete("b");
+    hidden.addAll(topic.partitions.get(1));
+  }
+
+  /** Commits the document b as a task that had these partitions before a long outage. */
+  private void writeLongAgo(List<Integer> partitions) throws IOException {
+    var batch = new Batch();
+    batch.identify("id");
+    for (int partition : partitions) {
+      batch.open(partition, 0);
+      batch.markRead(partition, System.currentTimeMillis() - 2 * TOMBSTONE_TIME.toMillis());
+    }
+    batch.add(ChangeEvents.parse(topic.put("b", "Bob", 1)));
+    table().write(batch, () -> true);
+  }
+
+  /** Writes the rest of the topic as a new task does. */
+  private TopicSink write() {
+    TopicSink sink = open(0, 1);
+    deliver(sink);
+    return sink;
+  }
+
+  private TopicSink open(Integer... partitions) {
+    var metrics = new IcebergMetrics();
+    var sink =
+        new TopicSink(
+            topic.name,
+            table(),
+            new IcebergSettings(lake.settings),
+            new TestBroker(),
+            new DeadLetters(null, metrics),
+            metrics);
+    sink.open(List.of(partitions).stream().map(it -> new TopicPartition(topic.name, it)).toList());
+    return sink;
+  }
+
+  private void deliver(TopicSink sink) {
+    sink.beginDelivery();
+    sink.committed()
+        .forEach(
+            (partition, next) ->
+                records(partition, next)
+                    .forEach(record -> assertThat(sink.take(record, false)).isTrue()));
+    sink.commit(() -> true);
+  }
+
+  private List<SinkRecord> records(int partition, long from) {
+    return topic.partitions.get(partition).stream()
+        .skip(Math.max(from, topic.beginnings.getOrDefault(partition, 0L)))
+        .filter(record -> !hidden.contains(record))
+        .toList();
+  }
+
+  private CurrentStateTable table() {
+    return new CurrentStateTable(
+        () -> lake.catalog,
+        TestLake.USERS,
+        topic.name,
+        new IcebergSettings(lake.settings).optionsOf(TestLake.USERS),
+        new KeyCache(0),
+        new TableCounters());
+  }
+
+  private final class TestBroker extends Broker implements TopicLog {
+    TestBroker() {
+      super(Map.of("bootstrap.servers", "127.0.0.1:none"));
+    }
+
+    @Override
+    public String topicId(String name) {
+      return id();
+    }
+
+    @Override
+    public String id() {
+      return "id";
+    }
+
+    @Override
+    public OptionalLong tombstoneMillis(String name) {
+      return tombstoneMillis();
+    }
+
+    @Override
+    public OptionalLong tombstoneMillis() {
+      return OptionalLong.of(TOMBSTONE_TIME.toMillis());
+    }
+
+    @Override
+    public TopicLog endsOf(String name) {
+      return this;
+    }
+
+    @Override
+    public Map<Integer, Long> ends() {
+      return topic.ends().ends();
+    }
+
+    @Override
+    public Map<Integer, Long> beginnings() {
+      return topic.beginnings;
+    }
+
+    @Override
+    public boolean mayHaveRecords(int partition, long from, long to) {
+      return records(partition, from).stream().anyMatch(record -> record.kafkaOffset() < to);
+    }
+  }
+}
