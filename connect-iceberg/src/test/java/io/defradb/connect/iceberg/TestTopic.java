@@ -28,6 +28,7 @@ final class TestTopic {
           .field("feedId", Schema.STRING_SCHEMA)
           .field("seq", Schema.INT64_SCHEMA)
           .field("cid", Schema.STRING_SCHEMA)
+          .field("snapshot", Schema.OPTIONAL_STRING_SCHEMA)
           .build();
 
   final String name;

@@ -22,6 +22,8 @@ public sealed interface Change {
    * @param isRead whether a snapshot has read the document
    * @param millis time at which the source connector made the event
    * @param document after the change, null = deleted
+   * @param isFirstSnapshot whether its source has taken the snapshot for its first one, which has
+   *     neither deletes nor markers
    */
   record Write(
       int partition,
@@ -33,8 +35,24 @@ public sealed interface Change {
       boolean isRead,
       long millis,
       String cid,
-      @Nullable Struct document)
+      @Nullable Struct document,
+      boolean isFirstSnapshot)
       implements Change {
+
+    /** Creates a change that does not belong to a first snapshot. */
+    public Write(
+        int partition,
+        long offset,
+        String docId,
+        String feed,
+        boolean isPartial,
+        long seq,
+        boolean isRead,
+        long millis,
+        String cid,
+        @Nullable Struct document) {
+      this(partition, offset, docId, feed, isPartial, seq, isRead, millis, cid, document, false);
+    }
 
     /** Returns the delete that a tombstone without headers means. It counts in every feed. */
     static Write tombstone(int partition, long offset, String docId) {

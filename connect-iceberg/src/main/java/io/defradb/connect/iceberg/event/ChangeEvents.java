@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses the envelopes and tombstones that the DefraDB source connector writes. */
 public final class ChangeEvents {
   private static final ObjectMapper JSON = new ObjectMapper();
+  private static final Set<String> INITIAL_SNAPSHOT = Set.of("first", "true", "last");
 
   private ChangeEvents() {}
 
@@ -72,7 +74,16 @@ public final class ChangeEvents {
         field(source, "cid") instanceof String cid ? cid : "",
         op.equals("d")
             ? null
-            : OmittedValues.mark(record, required(record.value(), "after", Struct.class)));
+            : OmittedValues.mark(record, required(record.value(), "after", Struct.class)),
+        op.equals("r") && isFirstSnapshot(record, source));
+  }
+
+  /** Returns false for the records of earlier releases, which mark no snapshot as repeated. */
+  private static boolean isFirstSnapshot(SinkRecord record, Struct source) {
+    return field(source, "snapshot") instanceof String place
+        && INITIAL_SNAPSHOT.contains(place)
+        && hasHeader(record, "defradb.asOf")
+        && !hasHeader(record, "defradb.snapshot");
   }
 
   private static @Nullable Change tombstone(SinkRecord record, String docId) {

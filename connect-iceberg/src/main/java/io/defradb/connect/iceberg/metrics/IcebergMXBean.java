@@ -22,6 +22,9 @@ public interface IcebergMXBean {
   /** Returns how many rows were removed, because a complete snapshot lacked them. */
   long getTotalNumberOfSweptRows();
 
+  /** Returns how often a snapshot without deletes has met a table that already had rows. */
+  long getTotalNumberOfUnmarkedSnapshots();
+
   /** Returns how often the catalog or the storage has failed. */
   long getTotalNumberOfRetries();
 

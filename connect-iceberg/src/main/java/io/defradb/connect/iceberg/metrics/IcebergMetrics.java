@@ -124,6 +124,11 @@ public final class IcebergMetrics implements IcebergMXBean, AutoCloseable {
   }
 
   @Override
+  public long getTotalNumberOfUnmarkedSnapshots() {
+    return tables.unmarkedSnapshots().get();
+  }
+
+  @Override
   public long getTotalNumberOfRetries() {
     return retries.get();
   }

@@ -49,6 +49,11 @@ final class PluginGauges {
           task::getTotalNumberOfSweptRows);
       add(
           metrics,
+          "unmarked-snapshots-total",
+          "Snapshots without deletes for tables that had rows.",
+          task::getTotalNumberOfUnmarkedSnapshots);
+      add(
+          metrics,
           "retries-total",
           "Failures of the catalog or the storage.",
           task::getTotalNumberOfRetries);

@@ -37,6 +37,7 @@ public final class CurrentStateTable {
   private final TableCounters counters;
   private final Maintenance maintenance;
   private final Sweep sweep;
+  private final UnmarkedSnapshots unmarked;
   private final Map<Schema, RowMapping> mappings = new HashMap<>();
   private @Nullable Commits commits;
 
@@ -69,6 +70,7 @@ public final class CurrentStateTable {
     this.counters = counters;
     this.maintenance = new Maintenance(options, counters);
     this.sweep = new Sweep(options, counters);
+    this.unmarked = new UnmarkedSnapshots(counters);
   }
 
   /** Creates the table without columns for fields, unless it exists. */
@@ -150,7 +152,7 @@ public final class CurrentStateTable {
       batch.postpone();
       return true;
     }
-    var upsert = new Upsert(table, topic, batch, cache, options.feeds(), counters);
+    var upsert = new Upsert(table, topic, batch, cache, options.feeds(), unmarked, counters);
     Upsert.Outcome outcome = upsert.step();
     while (outcome == Upsert.Outcome.PREPARING) {
       if (!hasTime.getAsBoolean()) {

@@ -9,9 +9,11 @@ public record TableCounters(
     AtomicLong compactions,
     AtomicLong purges,
     AtomicLong staleEvents,
-    AtomicLong sweptRows) {
+    AtomicLong sweptRows,
+    AtomicLong unmarkedSnapshots) {
   public TableCounters() {
     this(
+        new AtomicLong(),
         new AtomicLong(),
         new AtomicLong(),
         new AtomicLong(),

@@ -27,6 +27,7 @@ final class Upsert {
   private final String topic;
   private final Batch batch;
   private final FeedRule feedRule;
+  private final UnmarkedSnapshots unmarked;
   private final TableCounters counters;
   private final KeySearch search;
   private final NewRows newRows = new NewRows();
@@ -46,12 +47,14 @@ final class Upsert {
       Batch batch,
       KeyCache cache,
       FeedRule feedRule,
+      UnmarkedSnapshots unmarked,
       TableCounters counters) {
     this.counters = counters;
     this.commits = commits;
     this.topic = topic;
     this.batch = batch;
     this.feedRule = feedRule;
+    this.unmarked = unmarked;
     Set<String> docIds = batch.changes().stream().map(Change::docId).collect(Collectors.toSet());
     this.search = new KeySearch(cache, commits.live().name(), docIds);
   }
@@ -129,6 +132,9 @@ final class Upsert {
     RowDelta delta = version.table().newRowDelta();
     newRows.write(version, latest.values()).forEach(delta::addRows);
     boolean isFeedReplaced = after.pastFeeds().contains(before.feed());
+    if (!isFeedReplaced) {
+      unmarked.check(version, search, latest.values());
+    }
     for (FileScanTask task : version.files().values()) {
       BitSet replaced =
           isFeedReplaced ? rowsOfFeeds(files, task, formerFeeds(before, after)) : new BitSet();
