@@ -54,6 +54,9 @@ final class LossCheck {
   private long storedMillis;
   private boolean followsLoss;
 
+  /** Whether the table had read nothing when partitions were last opened. */
+  private boolean isTableNew;
+
   LossCheck(
       String topic,
       CurrentStateTable table,
@@ -81,6 +84,7 @@ final class LossCheck {
    */
   CurrentStateTable.Progress resume() throws IOException {
     CurrentStateTable.Progress stored = table.progress();
+    isTableNew = stored.offsets().isEmpty();
     if (stored.topicId() == null || !broker.hasAddress()) {
       return stored;
     }
@@ -104,7 +108,6 @@ final class LossCheck {
    */
   static long readMillis(CurrentStateTable.Progress stored, int partition) {
     Map<Integer, Long> times = stored.readMillis();
-    // A new table misses no tombstone, because compaction first removes the earlier records.
     return times.getOrDefault(
         partition, times.values().stream().min(Long::compare).orElse(System.currentTimeMillis()));
   }
@@ -128,6 +131,13 @@ final class LossCheck {
   /** Begins a delivery. Its records were fetched before, so one query per partition is enough. */
   void reset() {
     beginnings.clear();
+    for (int partition : batch.starts().keySet()) {
+      if (isTableNew && batch.next(partition) == 0) {
+        // The compaction that starts a tombstone's time also removes the document's earlier
+        // records.
+        batch.markRead(partition, System.currentTimeMillis());
+      }
+    }
   }
 
   /**
