@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 import org.apache.iceberg.Table;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -42,8 +43,11 @@ final class Remedies {
   private final Map<String, String> sinkSettings;
   private final Map<String, String> sourceSettings;
 
-  /** The shards whose snapshots have ended since the source began with {@code always}. */
-  private final Set<String> refilled = new HashSet<>();
+  /**
+   * The shards that still need {@code always} for their snapshot. A shard without an offset takes a
+   * snapshot in any mode, and may send no marker.
+   */
+  private final Set<String> unrefilled = new HashSet<>();
 
   Remedies(Lake lake, Dice dice) {
     this.lake = lake;
@@ -160,18 +164,19 @@ final class Remedies {
   private void requestSnapshot() {
     lake.source.stop();
     sourceSettings.put(SNAPSHOT_MODE, "always");
-    refilled.clear();
+    unrefilled.addAll(lake.source.shardsWithOffsets(Stock.NAME));
   }
 
   void notePublished(SinkRecord record) {
-    if (record.topic().endsWith(Stock.NAME)
-        && record.headers().lastWithName("defradb.snapshot.end") != null) {
-      refilled.add(Broker.docId(record));
+    Header end = record.headers().lastWithName("defradb.snapshot.end");
+    if (record.topic().endsWith(Stock.NAME) && end != null) {
+      unrefilled.removeIf(shard -> String.valueOf(end.value()).contains("shard=" + shard));
     }
   }
 
   /** Takes the later steps of remedies when they are due. */
   void proceed() {
+    unrefilled.retainAll(lake.source.shardsWithOffsets(Stock.NAME));
     if (isSkipping() && lake.sink.isCaughtUp()) {
       lake.world.trace.remark("the tables have caught up, and the source takes a new snapshot");
       lake.sink.stop();
@@ -182,7 +187,7 @@ final class Remedies {
         sinkSettings.remove("errors.tolerance");
         requestSnapshot();
       }
-    } else if (isRefilling() && refilled.size() == lake.shards) {
+    } else if (isRefilling() && unrefilled.isEmpty()) {
       lake.source.stop();
       sourceSettings.put(SNAPSHOT_MODE, "when_needed");
     }

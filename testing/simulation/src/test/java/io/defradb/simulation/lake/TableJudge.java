@@ -79,7 +79,7 @@ final class TableJudge {
 
   void noteSourceStart() {
     isSourceWithoutOffset =
-        !published.isEmpty() && lake.source.countOffsets(collection) < lake.shards;
+        !published.isEmpty() && lake.source.shardsWithOffsets(collection).size() < lake.shards;
   }
 
   /** Reads the running hub before the source does. */

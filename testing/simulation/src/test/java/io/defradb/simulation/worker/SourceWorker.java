@@ -140,9 +140,12 @@ public final class SourceWorker implements SourceTaskContext, OffsetStorageReade
     return task != null && machine.hub.datedFeed.equals(Optional.of(feedId));
   }
 
-  /** Returns for how many shards of a collection a new task would find an offset. */
-  public long countOffsets(String collection) {
-    return stored.keySet().stream().filter(it -> it.containsValue(collection)).count();
+  /** Returns the shards of a collection, such as {@code 0/2}, that have a stored offset. */
+  public List<String> shardsWithOffsets(String collection) {
+    return stored.keySet().stream()
+        .filter(it -> it.containsValue(collection))
+        .map(it -> String.valueOf(it.get("shard")))
+        .toList();
   }
 
   public boolean isRunning() {
