@@ -316,6 +316,13 @@ final class LossCheck {
     }
   }
 
+  /** Fails if the topic was created again. A running consumer skips its first records. */
+  void checkTopicId() {
+    if (batch.topicId() != null) {
+      requireSameTopic(broker.topicId(topic));
+    }
+  }
+
   private void requireSameTopic(String id) {
     String known = batch.topicId();
     if (known == null) {

@@ -198,6 +198,9 @@ final class TopicSink {
         return false;
       }
     }
+    if (table.hasPendingSweep()) {
+      losses.checkTopicId();
+    }
     Duration pause = table.sweep(ends) ? SWEEP_INTERVAL : IDLE_MAINTENANCE_INTERVAL;
     maintenanceDueNanos = System.nanoTime() + pause.toNanos();
     return true;

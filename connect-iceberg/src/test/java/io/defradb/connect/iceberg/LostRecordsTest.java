@@ -32,6 +32,8 @@ class LostRecordsTest extends LakeFixture {
   /** The offsets that a consumer skips, because they are markers or were compacted. */
   private final Set<SinkRecord> hidden = new HashSet<>();
 
+  private String topicId = "id";
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void givenThatRetentionHasDeletedOneUnreadRecord_thenTheTaskFails(boolean isIdle) {
@@ -159,6 +161,22 @@ class LostRecordsTest extends LakeFixture {
     assertThat(lake.users()).containsExactly("a Ann 1");
   }
 
+  @Test
+  void givenARunningTask_whenASnapshotEndsInATopicThatWasCreatedAgain_thenNoRowIsSwept()
+      throws IOException {
+    topic.put("b", "Bob", 1);
+    topic.put("d", "Dan", 1);
+    TopicSink running = write();
+    topicId = "another";
+    topic.seq = 5;
+    topic.read("d", "Dan", 2); // The consumer has skipped the new topic's record of b.
+    topic.endSnapshot("shard=0/1 continues= complete=true");
+    deliver(running);
+
+    assertThatThrownBy(() -> running.maintain(() -> true)).hasMessageContaining("created again");
+    assertThat(lake.users()).containsExactly("b Bob 1", "d Dan 1");
+  }
+
   private void endTransaction() {
     hidden.add(topic.send("b", null));
   }
@@ -172,7 +190,7 @@ class LostRecordsTest extends LakeFixture {
   /** Commits the document b as a task that had these partitions before a long outage. */
   private void writeLongAgo(List<Integer> partitions) throws IOException {
     var batch = new Batch();
-    batch.identify("id");
+    batch.identify(topicId);
     for (int partition : partitions) {
       batch.open(partition, 0);
       batch.markRead(partition, System.currentTimeMillis() - 2 * TOMBSTONE_TIME.toMillis());
@@ -241,7 +259,7 @@ class LostRecordsTest extends LakeFixture {
 
     @Override
     public String id() {
-      return "id";
+      return topicId;
     }
 
     @Override

@@ -173,6 +173,12 @@ public final class CurrentStateTable {
     return table != null && maintenance.step(table);
   }
 
+  /** Returns whether a snapshot has ended whose sweep is still to be done. */
+  public boolean hasPendingSweep() {
+    Commits table = load();
+    return table != null && !table.latest().position().sweeps().isEmpty();
+  }
+
   /**
    * Removes the rows that complete snapshots lack, and returns whether a sweep still waits for the
    * records of its snapshot.
