@@ -159,6 +159,12 @@ public interface Transaction extends AutoCloseable {
     return 0;
   }
 
+  /**
+   * Notes that this node loses states of a collection's documents. It may then continue from older
+   * states, so its later increments must not count as successors of its earlier ones.
+   */
+  default void noteLostStates(String collectionId) {}
+
   /** Runs {@code action} after a successful commit, on the committing thread. */
   void afterCommit(Runnable action);
 

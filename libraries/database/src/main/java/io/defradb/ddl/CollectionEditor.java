@@ -241,6 +241,7 @@ public final class CollectionEditor {
           removal.removeRelationships();
           removal.recordLosses();
           EvictionHistory.beforeDrop(transaction, removed);
+          removed.forEach(transaction::noteLostStates);
           catalog.remove(removed);
         });
     return removed;

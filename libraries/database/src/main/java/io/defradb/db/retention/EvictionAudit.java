@@ -228,7 +228,11 @@ public final class EvictionAudit {
             lacking.contains(claim) ? custodyIfLacking(marker, isFinal) : Custody.KEPT;
         result.put(claim.docId(), custody);
         if (custody != marker.custody()) {
-          document.put(marker.with(custody));
+          Eviction next = marker.with(custody);
+          document.put(next);
+          if (next.isUnobtainable()) {
+            transaction.noteLostStates(collectionId());
+          }
           if (custody == Custody.LOST || marker.isLost()) {
             (marker.isLost() ? found : lost).add(claim.docId());
           }

@@ -145,6 +145,7 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
     new AccountStore(transaction)
         .add(Reason.DROPPED_UNCONFIRMED, current.name(), transaction.undelivered(current, removed));
     context.peers().forget(transaction, current, removed);
+    transaction.noteLostStates(current.collectionId());
     var records = new RetentionRecords(transaction, current);
     records.set(RetentionRecords.Figure.TRUNCATED_AT, context.clock().instant().getEpochSecond());
     records.add(RetentionRecords.Figure.TRUNCATION_STEPS, 1);

@@ -4,8 +4,9 @@ import java.util.OptionalLong;
 
 /**
  * The nonce of an increment that names the run of its writer: one process with one open store. A
- * restore or a power cut ends a run, so each increment of a run follows the run's earlier
- * increments of that counter. To all other readers it is a random number.
+ * restore or a power cut ends a run, and so does the loss of a collection's documents. So each
+ * increment of a run follows the run's earlier increments of that counter. To all other readers it
+ * is a random number.
  *
  * <pre>
  * 0 | mark, 11 bits | run, 36 bits | random, 16 bits

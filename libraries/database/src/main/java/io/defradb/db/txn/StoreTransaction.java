@@ -475,6 +475,11 @@ final class StoreTransaction implements Transaction {
   }
 
   @Override
+  public void noteLostStates(String collectionId) {
+    afterCommit(() -> database.settings().random().endRun(collectionId));
+  }
+
+  @Override
   public void afterCommit(Runnable action) {
     afterCommit.add(action);
   }

@@ -47,7 +47,13 @@ record KeyedCommits(
     increments.forEach(
         (name, amount) -> rest.merge(name, amount, (start, more) -> sum(name, start, more)));
     NewCommit last =
-        commit(rest, new CommitStyle(collection.versionId(), true, false, random::counterNonce));
+        commit(
+            rest,
+            new CommitStyle(
+                collection.versionId(),
+                true,
+                false,
+                height -> random.counterNonce(collection.collectionId(), height)));
     if (initial.isEmpty()) {
       // The number of commits must not show whether a secret field is set.
       boolean isAlone = rest.isEmpty() && collection.fieldPolicies().isEmpty();

@@ -121,7 +121,10 @@ public final class StoreWriter implements DocumentWriter {
   private CommitStyle style(CollectionVersion collection, boolean isCreate) {
     boolean signsFields = tools.blocks().signsFields() && !isIngest();
     return new CommitStyle(
-        collection.versionId(), true, signsFields, isCreate ? height -> 0 : random::counterNonce);
+        collection.versionId(),
+        true,
+        signsFields,
+        isCreate ? height -> 0 : height -> random.counterNonce(collection.collectionId(), height));
   }
 
   KeyedCommits keyedCommits(CollectionVersion collection, EncryptionChoice encryption) {

@@ -3,8 +3,9 @@ package io.defradb.db.write;
 import io.defradb.db.summary.RunNonce;
 import io.defradb.document.DocId;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -16,9 +17,12 @@ public interface WriteRandom {
   long counterNonce();
 
   /** Returns the nonce of an increment at a height of its counter. */
-  default long counterNonce(long height) {
+  default long counterNonce(String collectionId, long height) {
     return counterNonce();
   }
+
+  /** Lets the next increments of a collection begin a new {@link RunNonce run}. */
+  default void endRun(String collectionId) {}
 
   /** Returns 32 bytes for one document, field or collection. */
   byte[] encryptionKey(DocId docId, String fieldName);
@@ -31,16 +35,21 @@ public interface WriteRandom {
     return UUID.randomUUID();
   }
 
-  /** Returns the values for one open store, whose increments are one {@link RunNonce run}. */
+  /** Returns the values for one open store, whose increments belong to {@link RunNonce runs}. */
   static WriteRandom of(RandomGenerator random) {
     return new WriteRandom() {
-      private final AtomicLong run = new AtomicLong();
+      private final Map<String, Long> runs = new ConcurrentHashMap<>();
 
       @Override
-      public long counterNonce(long height) {
+      public long counterNonce(String collectionId, long height) {
         long nonce = counterNonce();
-        run.compareAndSet(0, nonce);
-        return height > RunNonce.FIRST_HEIGHTS ? RunNonce.of(run.get(), nonce) : nonce;
+        long run = runs.computeIfAbsent(collectionId, any -> nonce);
+        return height > RunNonce.FIRST_HEIGHTS ? RunNonce.of(run, nonce) : nonce;
+      }
+
+      @Override
+      public void endRun(String collectionId) {
+        runs.remove(collectionId);
       }
 
       @Override

@@ -3,6 +3,7 @@ package io.defradb.replication.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.defradb.acp.Principal;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
@@ -541,6 +542,38 @@ class RestoredKeeperTest extends RetentionNodes {
 
     assertThat(readings(edge)).isEqualTo(readings(hub));
     assertThat(reasons()).containsExactly("keeper_lost 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenAWriterThatContinuesFromAnOlderState_whenItsLostIncrementsReturn_thenAllCount(
+      boolean isTruncated) {
+    SimulatedNode other = node("other", true);
+    push(hub, other);
+    push(hub, edge);
+    SimulatedDisk.Copy copy = backUp();
+    increment(edge, docId, 20);
+    run(5);
+    cut(other);
+    other.kill();
+    if (isTruncated) {
+      edge.retention().truncate(READING, Principal.NODE, true);
+    } else {
+      edge.retention().set(READING, evictWith(hub));
+      run(10);
+      edge.retention().set(READING, null);
+    }
+    restoreHub(copy, edge);
+    write(hub, "{\"note\":\"brings the older state\"}");
+    run(100);
+    increment(edge, docId, 5);
+    run(5);
+
+    other.start();
+    push(other, hub);
+    run(100);
+
+    assertThat(total(hub)).isEqualTo(25);
   }
 
   @Test
