@@ -133,6 +133,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenTwoRequestsForAnEvictedDocument_whenOneGivesUp_thenTheOtherNamesTheTrueCause() {
+    Simulation.Result result =
+        Simulation.run(
+            860016,
+            Catalog.parse(
+                "writes,keys,used_documents,counters,filters,stray_writes,protected_documents,several_hubs,joins,narrower_flows,evictions,fetches,full_disks,repeated_commits,power_cuts,dead_hubs,revocations,reinstallations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenADeviceThatSwitchesHubs_whenItsOlderReportWinsAmongTheHubs_thenTheyAskForANewReport() {
     Simulation.Result result =
         Simulation.run(

@@ -78,7 +78,7 @@ public record DocumentReturns(
    */
   public CompletionStage<Void> bringBack(
       CollectionVersion collection, List<DocId> docIds, List<PeerAddresses> sources) {
-    return attempt(collection, docIds, sources, "");
+    return attempt(collection, docIds, sources, "", true);
   }
 
   /**
@@ -195,11 +195,18 @@ public record DocumentReturns(
     }
   }
 
+  /**
+   * Asks the first source, and continues with the documents that are still evicted.
+   *
+   * @param mayRepeat whether a source is asked again if it has sent them in vain. That happens when
+   *     a concurrent request for the same document gives up its return
+   */
   private CompletionStage<Void> attempt(
       CollectionVersion collection,
       List<DocId> docIds,
       List<PeerAddresses> sources,
-      String errors) {
+      String errors,
+      boolean mayRepeat) {
     List<DocumentHeads> evicted =
         ConflictRetry.OWN.run(() -> mark(collection, docIds, !sources.isEmpty()));
     if (evicted.isEmpty()) {
@@ -229,12 +236,22 @@ public record DocumentReturns(
                         .max(Comparator.naturalOrder())
                         .orElse(""))
         .thenComposeAsync(
-            error ->
-                attempt(
-                    collection,
-                    evicted.stream().map(it -> new DocId(it.docId())).toList(),
-                    sources.subList(1, sources.size()),
-                    errors.isEmpty() ? error : errors + "; " + error),
+            error -> {
+              List<DocId> asked = evicted.stream().map(it -> new DocId(it.docId())).toList();
+              if (error.isEmpty() && mayRepeat) {
+                return attempt(collection, asked, sources, errors, false);
+              }
+              String cause =
+                  error.isEmpty()
+                      ? "it was evicted again, or this node lacks its encryption key"
+                      : error;
+              return attempt(
+                  collection,
+                  asked,
+                  sources.subList(1, sources.size()),
+                  errors.isEmpty() ? cause : errors + "; " + cause,
+                  mayRepeat);
+            },
             workers);
   }
 
