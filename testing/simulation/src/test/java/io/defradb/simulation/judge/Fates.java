@@ -78,7 +78,8 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
         && write.kind() != Write.Kind.CREATE
         && world.hubs().anyMatch(hub -> hub.copy(write.docId()).isEmpty())) {
       holders.forEach(verdict::allowPending); // a limit that the policy has accepted
-    } else if (holders.stream().anyMatch(holder -> mustSend(holder, write))) {
+    } else if (holders.stream().anyMatch(holder -> mustSend(holder, write))
+        && !isRejectedForLostLabels(write, holders)) {
       verdict.fail("a write does not arrive", "%s is only on %s", write, holders);
     } else if (isRemembered(write)) {
       verdict.addMissing(write);
@@ -148,6 +149,18 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
                 .filter(each -> each.kind() == Write.Kind.CREATE)
                 .count()
             == 1;
+  }
+
+  /**
+   * Returns whether a holder reports a document that a revoked device has written under labels
+   * which the remaining hubs may never have learned. Nobody can change the labels of such a device.
+   */
+  private boolean isRejectedForLostLabels(Write write, List<Member> holders) {
+    return world.members().anyMatch(member -> member.isHub && !member.isActive())
+        && world.ledger.writes(write.docId()).stream()
+            .map(Write::author)
+            .anyMatch(author -> author.revocation().isPresent() && author.sites.size() > 1)
+        && holders.stream().anyMatch(holder -> statuses.names(holder, write.type(), write.docId()));
   }
 
   private static boolean isBanned(Write write) {
