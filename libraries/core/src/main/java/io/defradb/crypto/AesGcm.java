@@ -49,6 +49,7 @@ public final class AesGcm {
 
   private static byte[] run(int mode, byte[] key, byte[] nonce, byte[] aad, byte[] input)
       throws GeneralSecurityException {
+    GcmWarmUp.before(input.length);
     var secret = new SecretKeySpec(key, "AES");
     var parameters = new GCMParameterSpec(8 * TAG_BYTES, nonce);
     Cipher cipher = CIPHER.get();

@@ -1,5 +1,6 @@
 package io.defradb.storage.sealed;
 
+import io.defradb.crypto.GcmWarmUp;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.storage.ColumnFamily;
@@ -46,6 +47,7 @@ final class ValueSealer {
   }
 
   byte[] seal(ColumnFamily columnFamily, byte[] storeKey, byte[] value) {
+    GcmWarmUp.before(value.length);
     long count = counter.getAndIncrement();
     int head = 1 + varintBytes(epoch) + varintBytes(count);
     byte[] sealed = new byte[head + value.length + TAG_BYTES];
@@ -65,6 +67,7 @@ final class ValueSealer {
     if (sealed.length < 3 + TAG_BYTES || sealed[0] != VERSION) {
       throw corrupt(columnFamily, null);
     }
+    GcmWarmUp.before(sealed.length);
     long sealedEpoch = varint(sealed, 1, columnFamily);
     int at = 1 + varintBytes(sealedEpoch);
     long count = varint(sealed, at, columnFamily);
