@@ -102,7 +102,8 @@ record StatusView(
     List<String> delays = new ArrayList<>(hubDelays);
     contact.flatMap(last -> staleness(last, presences)).ifPresent(delays::add);
     if (presences.stream().anyMatch(Presence::isCongested)) {
-      delays.add("its link is saturated, so its reports arrive late and changes may be overdue");
+      delays.add(
+          "its reports arrive late, so changes may be overdue; its link is saturated, or its hub cannot store them");
     }
     if (membership.hasOtherDescription(state, peer)) {
       delays.add(
