@@ -297,8 +297,8 @@ public record CommitProblems(
               docId,
               conflict.field(),
               conflict.other(),
-              "the write did not win: the receiving node shows the value of a concurrent commit."
-                  + " Fetch the document with `p2p document sync` and write again. If its type only flows up, write the value at a hub"));
+              "the write did not win: the receiving node shows the value of a concurrent commit. "
+                  + Problem.LOST_WRITE_REMEDY));
     }
   }
 

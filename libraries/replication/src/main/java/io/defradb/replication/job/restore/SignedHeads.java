@@ -197,8 +197,8 @@ public record SignedHeads(
 
   private void warnOfLostWrite(PeerId peer, SentCommit head) {
     String detail =
-        "a write may not have won: the peer has a higher concurrent commit. Fetch the document with"
-            + " `p2p document sync` and write again. If its type only flows up, write the value at a hub";
+        "a write may not have won: the peer has a higher concurrent commit. "
+            + Problem.LOST_WRITE_REMEDY;
     String commit = head.cid().toString();
     replicators.warn(
         peer,
