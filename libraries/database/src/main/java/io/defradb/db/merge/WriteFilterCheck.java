@@ -1,7 +1,7 @@
 package io.defradb.db.merge;
 
-import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
+import io.defradb.dag.DagLink;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.WriteFilter;
 import io.defradb.db.keys.DocumentRecord;
@@ -10,6 +10,7 @@ import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.KeyedCreation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -109,16 +110,12 @@ final class WriteFilterCheck {
         || (!authored.isExact() && filter.hasMatched().test(docId));
   }
 
-  /** Returns whether a commit may have only a key, or only the initial values of counters. */
   private boolean beginsKeyedCreate(Block commit) {
-    if (commit.heads().isEmpty()) { // a sink needs no declared key
-      return collection.identity().hasKey() || commit.signature() == null;
-    }
-    return collection.identity().hasKey()
-        && commit.delta().priority() == 2
-        && commit.signature() == null
-        && commit.links().stream()
-            .allMatch(link -> block(link.cid()).delta() instanceof Delta.Counter);
+    return KeyedCreation.mayBegin(
+        collection,
+        commit.delta().priority(),
+        commit.signature() != null,
+        commit.links().stream().map(DagLink::name).toList());
   }
 
   private void advance(Block commit, boolean isFollowed) {

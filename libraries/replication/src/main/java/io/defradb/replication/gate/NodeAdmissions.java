@@ -3,6 +3,7 @@ package io.defradb.replication.gate;
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
+import io.defradb.dag.DagLink;
 import io.defradb.db.CommitAdmission;
 import io.defradb.db.Database;
 import io.defradb.db.OfferedCommit;
@@ -22,6 +23,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.KeyedCreation;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -158,15 +160,11 @@ public record NodeAdmissions(
       return block.signature() == null
           && block.delta() instanceof Delta.Composite delta
           && transaction.commits().tip(collection, delta.docId()).isEmpty()
-          && (block.heads().isEmpty()
-              || (delta.priority() == 2
-                  && block.links().stream()
-                      .allMatch(
-                          link ->
-                              collection
-                                  .field(link.name())
-                                  .filter(it -> it.crdt().isCounter())
-                                  .isPresent())));
+          && KeyedCreation.mayBegin(
+              collection,
+              delta.priority(),
+              false,
+              block.links().stream().map(DagLink::name).toList());
     }
 
     private void requireSender(CollectionVersion collection) {

@@ -7,6 +7,7 @@ import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.KeyedCreation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,34 +92,22 @@ final class PastDocument {
         .isPresent();
   }
 
-  /**
-   * Returns whether an entry brings the values of a new document, whose earlier commits have only
-   * its key and its initial counters. No reader has seen that state, although its unset fields
-   * would match a filter such as {@code site != south}.
-   */
+  /** Returns whether an entry brings the values of a {@link KeyedCreation}. */
   private boolean completesCreation(LogEntry entry) {
     if (entry.height() > 3 || entry.heads().size() != 1) {
       return false;
     }
     LogEntry parent = transaction.commits().entry(entry.heads().get(0)).orElse(null);
-    if (parent == null || parent.txnId() != entry.txnId()) {
-      return false;
-    }
-    if (parent.op() == LogEntry.Op.CREATE) { // a sink needs no declared key
-      return collection.identity().hasKey() || parent.signer() == null;
-    }
-    return parent.signer() == null
-        && parent.fields().stream().allMatch(this::isCounter)
-        && completesCreation(parent);
+    return parent != null
+        && parent.txnId() == entry.txnId()
+        && KeyedCreation.mayBegin(
+            collection, parent.height(), parent.signer() != null, parent.fields())
+        && (parent.op() == LogEntry.Op.CREATE || completesCreation(parent));
   }
 
   private boolean hasUnsetField() {
     fields.values().forEach(field -> field.rewindBefore(before));
     return fields.values().stream().anyMatch(field -> field.lastChange() == 0);
-  }
-
-  private boolean isCounter(String name) {
-    return collection.field(name).filter(field -> field.crdt().isCounter()).isPresent();
   }
 
   int countUndone() {
