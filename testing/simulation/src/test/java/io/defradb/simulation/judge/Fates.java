@@ -31,6 +31,13 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
       } else if (wasDeleted(write.docId()) && (mayLookRepeated(write) || mayLookEqual(write))) {
         verdict.allowDeletionAlarm(write);
       }
+      if (isOnlyInSummaries(write)) {
+        world
+            .active()
+            .filter(
+                member -> member.evictedHeads(write.type(), write.docId()).contains(write.cid()))
+            .forEach(member -> verdict.allowKeeperAlarm(member, write));
+      }
     }
   }
 
@@ -48,6 +55,13 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
     return hub.journal().has(write.cid())
         && hub.copy(write.docId()).filter(it -> world.ledger.isOverwritten(write, it)).isPresent()
         && hub.isSummarized(write.type(), write.docId());
+  }
+
+  /** Returns whether the hubs have the effect of a write, but no hub can return its commit. */
+  private boolean isOnlyInSummaries(Write write) {
+    return world
+        .hubs()
+        .allMatch(hub -> hub.isSummarized(write.type(), write.docId()) && !hub.stores(write.cid()));
   }
 
   private static boolean isRemembered(Write write) {

@@ -22,13 +22,15 @@ public final class Verdict {
 
   private final List<Violation> violations = new ArrayList<>();
   private final Map<String, Set<String>> troubled = new HashMap<>();
-  private final List<Write> seeminglyDeleted = new ArrayList<>();
+  private final List<Allowance> allowances = new ArrayList<>();
   private final Set<Member> blocked = new HashSet<>();
   private final Set<Member> outdated = new HashSet<>();
   private final List<Write> missing = new ArrayList<>();
 
-  public void fail(String rule, String format, Object... arguments) {
+  /** An alarm that only one member may have about a write, and only for some reasons. */
+  private record Allowance(Member member, Write write, Set<String> reasons) {}
 
+  public void fail(String rule, String format, Object... arguments) {
     violations.add(new Violation(rule, format.formatted(arguments)));
   }
 
@@ -39,16 +41,20 @@ public final class Verdict {
 
   /** Notes that the author of a write may report that a deletion has hidden it. */
   void allowDeletionAlarm(Write write) {
-    seeminglyDeleted.add(write);
+    allowances.add(new Allowance(write.author(), write, DELETIONS));
+  }
+
+  /** Notes that a member may report that no keeper has the commit of a write. */
+  void allowKeeperAlarm(Member member, Write write) {
+    allowances.add(new Allowance(member, write, Set.of(Reason.KEEPER_LOST.label())));
   }
 
   boolean isAlarmAllowed(Member member, AccountEntry entry) {
     Set<String> docIds = new HashSet<>(troubled.getOrDefault(entry.collection(), Set.of()));
-    if (DELETIONS.contains(entry.reason())) {
-      seeminglyDeleted.stream()
-          .filter(it -> it.author() == member && it.type().name.equals(entry.collection()))
-          .forEach(it -> docIds.add(it.docId().text()));
-    }
+    allowances.stream()
+        .filter(it -> it.member == member && it.reasons.contains(entry.reason()))
+        .filter(it -> it.write.type().name.equals(entry.collection()))
+        .forEach(it -> docIds.add(it.write.docId().text()));
     // A restored device keeps its reported losses, also if the backup has brought the writes back.
     List<AccountEntry> earlier = member.taken.entriesLike(entry).toList();
     earlier.forEach(it -> docIds.addAll(it.samples()));

@@ -444,11 +444,21 @@ public final class Member {
 
   /** Returns the commits that the running node has evicted, if it has the document's marker. */
   public Set<Cid> evictedCommits(Type type, DocId docId) {
+    return world.ledger.history(evictedHeads(type, docId));
+  }
+
+  /** Returns the heads in the running node's marker of an evicted document; none without one. */
+  public List<Cid> evictedHeads(Type type, DocId docId) {
     try (Transaction transaction = node.replica().database().begin(true)) {
       String collectionId = transaction.catalog().requireByName(type.name).collectionId();
       Eviction marker = transaction.markers().of(collectionId, docId).eviction();
-      return marker == null ? Set.of() : world.ledger.history(marker.heads());
+      return marker == null ? List.of() : marker.heads();
     }
+  }
+
+  /** Returns whether the running node has the block of a commit. */
+  public boolean stores(Cid commit) {
+    return node.replica().database().read(it -> it.commits().raw(commit) != null);
   }
 
   /** Returns whether the running node has merged a summary in place of a document's commits. */
