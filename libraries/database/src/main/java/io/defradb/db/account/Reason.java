@@ -85,8 +85,8 @@ public enum Reason {
           + " Start the other keepers. Revoke a dead hub, or remove a dead keeper from the policy."),
   KEEPER_UNVERIFIED(
       State.LOST,
-      "This node has evicted the documents, and their markers have expired. The keepers have lost"
-          + " later documents, so they may lack these, too. Look for them on a keeper."),
+      "This node has evicted the documents, and their markers have expired. A keeper has lost"
+          + " data or was removed, and may have had the only copy. Look for them on a keeper."),
   SENDER_EVICTED(
       State.LOST,
       "A peer has evicted the documents before this node had fetched their last changes, so this"

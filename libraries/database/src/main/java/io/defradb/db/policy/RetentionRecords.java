@@ -24,6 +24,7 @@ public final class RetentionRecords {
   private static final char POLICY = 'p';
   private static final char KEEPERS = 'k';
   private static final char VOID = 'a';
+  private static final char FAILED_KEEPERS = 'x';
   private static final char AWAITED = 'n';
   private static final char READABLE = 'r';
   private static final char KEEPER_MARK = 'c';
@@ -47,7 +48,9 @@ public final class RetentionRecords {
     /** The time, in epoch seconds, at which the keepers began to show this node other documents. */
     READABLE_SINCE('R'),
     /** The time, in epoch seconds, at which this node has left its hubs; 0 after the next audit. */
-    MOVED_AT('G');
+    MOVED_AT('G'),
+    /** The fewest confirmations of an eviction that has not needed all keepers; 0 without one. */
+    FEWEST_COPIES('F');
 
     private final char tag;
 
@@ -136,16 +139,17 @@ public final class RetentionRecords {
 
   private void putKeepers(List<String> keepers) {
     Set<String> ids = new HashSet<>();
-    List<String> all =
-        keepers.stream().filter(it -> ids.add(peerId(it))).limit(KEEPERS_MAX).toList();
-    var out = new ByteSink().varint(all.size());
-    all.forEach(out::text);
-    local.put(Space.RETENTION, key(KEEPERS), out.toBytes());
+    putTexts(
+        KEEPERS, keepers.stream().filter(it -> ids.add(peerId(it))).limit(KEEPERS_MAX).toList());
   }
 
   private void voidUnlessKept(List<String> before, List<String> after) {
-    if (!idsWithout(before, after).isEmpty()) {
+    List<String> removed = idsWithout(before, after);
+    if (!removed.isEmpty()) {
       voidConfirmations("a keeper was removed");
+      if (get(Figure.MOVED_AT) == 0) {
+        noteFailedKeepers(removed);
+      }
     }
   }
 
@@ -181,13 +185,43 @@ public final class RetentionRecords {
    * has removed.
    */
   public List<String> keepers() {
-    return read(KEEPERS).map(in -> in.list(ByteSource::text)).orElse(List.of());
+    return texts(KEEPERS);
   }
 
   /** Records that the keepers must confirm the evicted documents again. */
   public void voidConfirmations(String cause) {
     local.put(
         Space.RETENTION, key(VOID), new ByteSink().text(cause).varint(voidCount() + 1).toBytes());
+  }
+
+  /** Records an eviction by a policy. */
+  public void noteEviction(RetentionPolicy policy) {
+    long fewest = get(Figure.FEWEST_COPIES);
+    if (policy.quorum() < policy.keepers().size() && (fewest == 0 || policy.quorum() < fewest)) {
+      set(Figure.FEWEST_COPIES, policy.quorum());
+    }
+  }
+
+  /** Records the peer IDs of keepers that have lost documents, or were removed with them. */
+  public void noteFailedKeepers(List<String> ids) {
+    if (get(Figure.FEWEST_COPIES) > 0) {
+      putTexts(
+          FAILED_KEEPERS,
+          Stream.concat(texts(FAILED_KEEPERS).stream(), ids.stream()).distinct().toList());
+    }
+  }
+
+  /**
+   * Returns whether the failed keepers may be all that have confirmed some documents. If so, the
+   * count of failed keepers begins again.
+   */
+  public boolean takeLossOfAllCopies() {
+    long fewest = get(Figure.FEWEST_COPIES);
+    boolean isPossible = fewest > 0 && texts(FAILED_KEEPERS).size() >= fewest;
+    if (isPossible) {
+      local.delete(Space.RETENTION, key(FAILED_KEEPERS));
+    }
+    return isPossible;
   }
 
   /** Returns how often the confirmations have become void since the last audit. */
@@ -238,6 +272,16 @@ public final class RetentionRecords {
     if (amount != 0) {
       set(figure, Math.max(0, get(figure) + amount));
     }
+  }
+
+  private List<String> texts(char tag) {
+    return read(tag).map(in -> in.list(ByteSource::text)).orElse(List.of());
+  }
+
+  private void putTexts(char tag, List<String> texts) {
+    var out = new ByteSink().varint(texts.size());
+    texts.forEach(out::text);
+    local.put(Space.RETENTION, key(tag), out.toBytes());
   }
 
   private Optional<ByteSource> read(char tag) {

@@ -274,19 +274,31 @@ public final class EvictionAudit {
             records.endVoid();
           }
           records.set(Figure.MISSING_DOCUMENTS, missing);
-          var account = new AccountStore(transaction);
-          account.replace(Reason.KEEPER_UNREACHABLE, collection.name(), unconfirmed, samples);
-          Eviction first =
-              oldest == null ? null : transaction.markers().of(collectionId(), oldest).eviction();
-          // Keepers lose their newest data, so the older documents are safe if this one is.
-          if (first != null || voidCount > 0) {
-            boolean isSafe =
-                records.get(Figure.UNMARKED_UNTIL) == 0 || (first != null && !first.isLost());
-            long expired = Math.max(0, records.get(Figure.EVICTED_DOCUMENTS) - markers);
-            account.replace(
-                Reason.KEEPER_UNVERIFIED, collection.name(), isSafe ? 0 : expired, List.of());
-          }
+          new AccountStore(transaction)
+              .replace(Reason.KEEPER_UNREACHABLE, collection.name(), unconfirmed, samples);
+          judgeExpired(transaction, records);
         });
     return missing > 0;
+  }
+
+  /**
+   * Reports the documents whose markers have expired, if they may be lost. Keepers lose their
+   * newest data, so these documents are safe if the oldest marker's document is. That does not hold
+   * if different keepers have confirmed them, and no later pass can then prove them safe.
+   */
+  private void judgeExpired(Transaction transaction, RetentionRecords records) {
+    Eviction first =
+        oldest == null ? null : transaction.markers().of(collectionId(), oldest).eviction();
+    if (first == null && voidCount == 0) {
+      return;
+    }
+    boolean isDoubtful = records.takeLossOfAllCopies() || first == null || first.isLost();
+    var account = new AccountStore(transaction);
+    if (isDoubtful && records.get(Figure.UNMARKED_UNTIL) > 0) {
+      long expired = Math.max(0, records.get(Figure.EVICTED_DOCUMENTS) - markers);
+      account.replace(Reason.KEEPER_UNVERIFIED, collection.name(), expired, List.of());
+    } else if (records.get(Figure.FEWEST_COPIES) == 0) {
+      account.replace(Reason.KEEPER_UNVERIFIED, collection.name(), 0, List.of());
+    }
   }
 }

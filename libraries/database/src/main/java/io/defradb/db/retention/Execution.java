@@ -94,6 +94,8 @@ final class Execution {
                 Reason.DROPPED_UNCONFIRMED,
                 collection.name(),
                 transaction.undelivered(collection, evicted));
+      } else if (selection.policy.connector().isEmpty()) {
+        records.noteEviction(selection.policy);
       }
     }
     return this;

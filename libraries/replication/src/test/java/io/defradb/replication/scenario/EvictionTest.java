@@ -33,6 +33,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Documents leave a node only after a confirmation, and stay away until they are requested. */
 class EvictionTest extends RetentionNodes {
@@ -427,6 +429,65 @@ class EvictionTest extends RetentionNodes {
     run(120);
 
     assertThat(readings(edge)).hasSize(kept + 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenExpiredMarkersAndOneOfTwoKeepersConfirms_whenItFails_thenTheyAreUnverified(
+      boolean isRestored) {
+    SimulatedNode other = secondKeeper(1);
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    other.kill();
+    load(0, 15, () -> {});
+    run(5);
+    await(edge.replication().deleteReplicator(hub.asTarget(true)));
+    hub.kill();
+    other.start();
+    push(edge, other);
+    load(15, 100, () -> {});
+    assertThat(edge.replication().account().entries()).isEmpty();
+
+    if (isRestored) {
+      hub.disk().restore(copy);
+      hub.start();
+    } else {
+      edge.retention().set(READING, evictAfter(1_000, other));
+    }
+    run(120);
+    restart(edge);
+    run(120);
+
+    assertThat(edge.replication().account().entries())
+        .extracting(AccountEntry::reason)
+        .containsExactly(Reason.KEEPER_UNVERIFIED.label());
+  }
+
+  @Test
+  void givenExpiredMarkersAndBothKeepersConfirm_whenOneIsRestored_thenNothingIsReported() {
+    push(edge, secondKeeper(2));
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    load(0, 50, () -> {});
+    assertThat(records(edge, READING, records -> records.get(Figure.UNMARKED_UNTIL)).longValue())
+        .isPositive();
+
+    hub.kill();
+    hub.disk().restore(copy);
+    hub.start();
+    run(120);
+
+    assertThat(edge.replication().account().entries()).isEmpty();
+  }
+
+  /** Starts another keeper, and limits the size of the readings. */
+  private SimulatedNode secondKeeper(int confirmations) {
+    SimulatedNode other = node("other", true);
+    List<String> keepers = List.of(hub.id().toString(), other.id().toString());
+    edge.retention()
+        .set(
+            READING,
+            new RetentionPolicy(
+                null, "", 1_000_000, 0, null, keepers, confirmations, "", Set.of()));
+    return other;
   }
 
   @Test

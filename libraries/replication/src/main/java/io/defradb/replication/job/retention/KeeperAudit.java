@@ -7,6 +7,7 @@ import io.defradb.db.keeper.Claim;
 import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.db.retention.EvictionAudit;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
@@ -39,8 +40,8 @@ import java.util.stream.IntStream;
  * another node may bring these back to a keeper. Thread-safe.
  */
 public final class KeeperAudit implements ConnectionListener {
-  private static final Backoff BACKOFF =
-      Backoff.doubling(Duration.ofSeconds(20), Duration.ofHours(6));
+  private static final Duration FIRST_DELAY = Duration.ofSeconds(20);
+  private static final Backoff BACKOFF = Backoff.doubling(FIRST_DELAY, Duration.ofHours(6));
 
   private final Host host;
   private final Database database;
@@ -141,6 +142,13 @@ public final class KeeperAudit implements ConnectionListener {
     }
   }
 
+  @Override
+  public void disconnected(Connection connection) {
+    if (!isIdle) {
+      task.request(FIRST_DELAY);
+    }
+  }
+
   /** Asks a peer whether its confirmations hold, if it is a keeper. Does not block. */
   public void requestProbe(PeerId peer) {
     if (!isIdle) {
@@ -201,10 +209,40 @@ public final class KeeperAudit implements ConnectionListener {
             isOpen = isOpen.thenCombine(probe(keeper, id), Boolean::logicalOr);
           }
         }
+        if (dialAbsent(transaction, collection)) {
+          isOpen = isOpen.thenApply(any -> true);
+        }
       }
     }
     isIdle = !hasKeepers;
     return isOpen;
+  }
+
+  /**
+   * Dials the keepers that may have the only copy of documents whose markers have expired, because
+   * no check of another keeper finds that loss. A new connection is probed like any other. Returns
+   * whether such a keeper is absent, also before any marker has expired.
+   */
+  private boolean dialAbsent(Transaction transaction, CollectionVersion collection) {
+    var records = new RetentionRecords(transaction, collection);
+    if (records.get(Figure.FEWEST_COPIES) == 0) {
+      return false;
+    }
+    List<PeerAddresses> absent =
+        records.currentKeepers().stream()
+            .map(KeeperClient::parse)
+            .filter(keeper -> !host.isConnected(keeper.id()))
+            .filter(
+                keeper ->
+                    KeeperConfirmations.hasConfirmed(
+                        transaction, keeper.id(), collection.collectionId()))
+            .toList();
+    if (records.get(Figure.UNMARKED_UNTIL) > 0) {
+      for (PeerAddresses keeper : absent) {
+        var unused = host.connect(keeper);
+      }
+    }
+    return !absent.isEmpty();
   }
 
   private CompletionStage<Boolean> probe(PeerAddresses keeper, String collectionId) {

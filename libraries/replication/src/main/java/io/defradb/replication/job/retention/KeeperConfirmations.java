@@ -20,6 +20,7 @@ import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.replication.protocol.keeper.KeeperRequest.ConfirmResponse;
 import io.defradb.schema.CollectionVersion;
 import java.util.BitSet;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
@@ -84,8 +85,9 @@ record KeeperConfirmations(Host host, Database database, Executor workers, Runna
           .put(Space.RETENTION, positionKey(keeper, collectionId), response.position().toArray());
       CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
       if (response.isRestored() && collection != null) {
-        new RetentionRecords(transaction, collection)
-            .voidConfirmations("the keeper " + keeper + " has lost what it had confirmed");
+        var records = new RetentionRecords(transaction, collection);
+        records.voidConfirmations("the keeper " + keeper + " has lost what it had confirmed");
+        records.noteFailedKeepers(List.of(keeper.toString()));
         transaction.afterCommit(
             () -> {
               LOG.atWarn()
