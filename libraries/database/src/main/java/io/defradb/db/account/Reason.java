@@ -68,7 +68,7 @@ public enum Reason {
       "A member was revoked, and its last report had these changes as undelivered. Only its folder has them: export them there before you delete it."),
   RESTORED_BACKLOG(
       State.LOST,
-      "This device was restored from a copy that lacks changes which it had reported as withheld or"
+      "This member was restored from a copy that lacks changes which it had reported as withheld or"
           + " pending. The count is an estimate. Restore a newer backup, or repeat the writes."),
   REPLACED_DEVICE(
       State.LOST,

@@ -48,6 +48,14 @@ record Handshake(
         .put("revocation", revocation(state, state.self()));
   }
 
+  /**
+   * Returns the hello of a hub that dials another hub. It has the other hub's last account, because
+   * the dialer does not know yet whether that hub was restored.
+   */
+  Fields helloToHub(FleetState state, PeerId hub) {
+    return hello(state).put("yourAccount", lastAccount(state, hub, 0));
+  }
+
   private static @Nullable Fields revocation(FleetState state, PeerId peer) {
     return state.revocations().records().find(peer).map(it -> it.record().toFields()).orElse(null);
   }
@@ -82,22 +90,22 @@ record Handshake(
       enrolment.redeem(peer, JoinRequest.of(hello.fields("join")), hello.has("certificate"));
     }
     FleetState state = membership.records().require();
+    recordLosses(peer, hello);
     SignedRecord renewed = membership.renew(open(connection, hello, Inventory.of(state)));
     return hello(state)
         .put("yourCertificate", renewed == null ? null : renewed.toFields())
-        .put("yourAccount", lastAccount(peer, hello.has("mark") ? hello.number("mark") : 0));
+        .put("yourAccount", lastAccount(state, peer, hello.has("mark") ? hello.number("mark") : 0));
   }
 
   /**
-   * On a hub, returns the account of a device's last report if its number is above {@code known}.
+   * On a hub, returns the account of a member's last report if its number is above {@code known}.
    * It omits the acknowledged entries, and the commits that have arrived since.
    */
-  private @Nullable Bytes lastAccount(PeerId device, long known) {
+  private @Nullable Bytes lastAccount(FleetState state, PeerId member, long known) {
     MemberAccount account =
         membership
-            .registry()
-            .find(device)
-            .map(RegisteredDevice::contact)
+            .contact(state, member)
+            .filter(any -> state.isHub())
             .map(RegisteredDevice.Contact::report)
             .map(MemberReport::account)
             .orElse(null);
@@ -106,8 +114,8 @@ record Handshake(
         ? null
         : ReportCodec.encode(
             account
-                .without(membership.acknowledged(device))
-                .with(new ReportMark(mark.number(), contributed.absent(device, mark.commits()))));
+                .without(membership.acknowledged(member))
+                .with(new ReportMark(mark.number(), contributed.absent(member, mark.commits()))));
   }
 
   /** Returns the response to a rejected hello. A revoked hub gets the charter, and steps down. */
@@ -138,11 +146,14 @@ record Handshake(
           reason.substring(0, Math.min(reason.length(), REASON_LENGTH_MAX)));
     }
     membership.records().merge(fleetId, RecordBatch.of(response));
-    if (response.has("yourAccount")
-        && membership.records().require().isHub(connection.remotePeer())) {
-      restored.recordLosses(ReportCodec.decode(response.bytes("yourAccount")));
-    }
+    recordLosses(connection.remotePeer(), response);
     open(connection, response, Inventory.read(hello));
+  }
+
+  private void recordLosses(PeerId sender, Fields message) {
+    if (message.has("yourAccount") && membership.records().require().isHub(sender)) {
+      restored.recordLosses(ReportCodec.decode(message.bytes("yourAccount")));
+    }
   }
 
   private Session open(Connection connection, Fields hello, Inventory told) {

@@ -35,7 +35,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -162,7 +161,7 @@ public final class HelloProtocol
     FleetState state = membership.records().state().orElse(null);
     if (pending != null) {
       return connection.isOutbound() && peer.equals(pending.token.hub().id())
-          ? dial(connection, () -> joinHello(pending)).thenRun(() -> join = null)
+          ? dial(connection, joinHello(pending)).thenRun(() -> join = null)
           : reject(connection, "this node has not joined its fleet yet");
     }
     if (state == null || state.listed(peer).isPresent()) {
@@ -175,14 +174,18 @@ public final class HelloProtocol
       return reject(connection, Membership.REVOKED);
     }
     Offer open = offer;
-    return open != null && !open.verdict.isDone() && peer.equals(open.join.token.hub().id())
-        ? redeem(connection, state, open)
-        : dial(connection, () -> handshake.hello(state));
+    if (open != null && !open.verdict.isDone() && peer.equals(open.join.token.hub().id())) {
+      return redeem(connection, state, open);
+    }
+    return state.isHub() && state.isHub(peer)
+        ? CompletableFuture.supplyAsync(
+                () -> handshake.helloToHub(state, peer), membership.workers())
+            .thenComposeAsync(hello -> dial(connection, hello), connection.loop())
+        : dial(connection, handshake.hello(state));
   }
 
   private CompletionStage<Void> redeem(Connection connection, FleetState state, Offer open) {
-    return dial(
-            connection, () -> handshake.hello(state).put("join", joinRequest(open.join).toFields()))
+    return dial(connection, handshake.hello(state).put("join", joinRequest(open.join).toFields()))
         .whenComplete(
             (admitted, failure) -> {
               if (failure == null) {
@@ -218,8 +221,7 @@ public final class HelloProtocol
     }
   }
 
-  private CompletionStage<Void> dial(Connection connection, Supplier<Fields> greeting) {
-    Fields hello = greeting.get();
+  private CompletionStage<Void> dial(Connection connection, Fields hello) {
     return connection
         .open(List.of(PROTOCOL))
         .thenCompose(

@@ -274,7 +274,7 @@ final class Reporter {
         || sent == null
         || !receivers.containsAll(hubs)
         || isDue(sent, report, Duration.ofNanos(now - sentNanos))) {
-      MemberReport marked = state.isHub() ? report : restored.mark(report);
+      MemberReport marked = restored.mark(report);
       sent = report;
       sentNanos = now;
       heartbeat = links.scheduler().vary(HEARTBEAT);

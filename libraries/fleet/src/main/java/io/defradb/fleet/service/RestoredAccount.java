@@ -24,9 +24,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Keeps the undelivered writes of a device's last report in its account when the device is restored
- * from an older copy. The device marks such reports with a number, and says its last number in each
- * hello. A hub that has a higher number returns the report, and the device records what it no
+ * Keeps the undelivered writes of a member's last report in its account when the member is restored
+ * from an older copy. The member marks such reports with a number, and says its last number in each
+ * hello. A hub that has a higher number returns the report, and the member records what it no
  * longer has as lost. Thread-safe; its methods use the store.
  */
 final class RestoredAccount implements ReportMarks {

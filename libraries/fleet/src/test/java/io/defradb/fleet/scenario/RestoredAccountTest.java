@@ -13,15 +13,19 @@ import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.replication.testing.SimulatedDisk;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests that a restore of a device does not conceal the undelivered writes of its last report. */
+/** Tests that a restore of a member does not conceal the undelivered writes of its last report. */
 class RestoredAccountTest {
   private static final String YAML =
       """
@@ -163,6 +167,39 @@ class RestoredAccountTest {
     settle();
 
     assertThat(find(hub, "pump").orElseThrow().state()).isEqualTo(State.OK);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void givenAHubsReportedBacklog_whenItStartsAgain_thenOnlyARestoreLosesIt(
+      boolean isFirstHub, boolean isRestored) {
+    SimulatedMember second = fleet.joinHub("hub-b");
+    SimulatedMember writer = isFirstHub ? hub : second;
+    SimulatedMember other = isFirstHub ? second : hub;
+    String name = isFirstHub ? "hub-a" : "hub-b";
+    settle();
+    SimulatedDisk.Copy backup = writer.disk().copy();
+    fleet.network.limitRate(20_000);
+    var random = new Random(1);
+    for (int i = 0; i < 1_000; i++) {
+      String json = "{\"name\":\"" + new BigInteger(4_000, random).toString(36) + "\"}";
+      writer.replica().create("State", json, EncryptionChoice.NONE);
+    }
+    runUntil(() -> find(other, name).orElseThrow().report().backlog() > 0);
+
+    writer.kill();
+    fleet.network.limitRate(10_000_000);
+    if (isRestored) {
+      writer.disk().restore(backup);
+    }
+    writer.start();
+    fleet.run(Duration.ofMinutes(3));
+
+    assertThat(other.replica().state().getOrDefault("State", Set.of()).size() < 1_000)
+        .isEqualTo(isRestored);
+    assertThat(find(other, name).orElseThrow().report().account().entries())
+        .extracting(AccountEntry::reason)
+        .isEqualTo(isRestored ? List.of("restored_backlog") : List.of());
   }
 
   private void reportBacklog() {

@@ -168,8 +168,7 @@ public record Statuses(World world) {
             .filter(device::hasEverStored)
             .distinct()
             .count();
-    return !device.isHub
-        && entry.count() <= stored * device.taken.countRestores()
+    return entry.count() <= stored * device.taken.countRestores()
         && entry.samples().stream().allMatch(it -> device.taken.commits(it).findAny().isPresent())
         && entry.samples().stream().flatMap(device.taken::commits).anyMatch(this::wasLacking);
   }

@@ -162,9 +162,9 @@ public final class Member {
     }
   }
 
-  /** Notes a device's losses. A hub may return them after a restore, even if they have ended. */
+  /** Notes a member's losses. A hub may return them after a restore, even if they have ended. */
   public void observeAccount() {
-    if (world.setup.isFleet && !isHub) {
+    if (world.setup.isFleet) {
       taken.noteAccount(node.replication().account().entries());
     }
   }
@@ -186,7 +186,7 @@ public final class Member {
     kill();
     node.disk().restore(backup.disk);
     lastRestore = world.now();
-    if (world.setup.isFleet && !isHub) {
+    if (world.setup.isFleet) {
       world
           .runningHubs()
           .flatMap(hub -> world.operator.row(hub, this).map(MemberStatus::report).stream())
