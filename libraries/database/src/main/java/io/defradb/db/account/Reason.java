@@ -69,7 +69,8 @@ public enum Reason {
   RESTORED_BACKLOG(
       State.LOST,
       "This member was restored from a copy that lacks changes which it had reported as withheld or"
-          + " pending. The count is an estimate. Restore a newer backup, or repeat the writes."),
+          + " pending. The count is an estimate, and devices may have returned some of a hub's"
+          + " changes. Restore a newer backup, or repeat the writes that are missing."),
   REPLACED_DEVICE(
       State.LOST,
       "These writes have lost against changes that this device does not receive, made by the device"

@@ -10,7 +10,6 @@ import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.TakenByRestores;
 import io.defradb.simulation.world.Type;
 import io.defradb.simulation.world.World;
-import io.defradb.simulation.world.Write;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -160,17 +159,17 @@ public record Statuses(World world) {
    * Returns whether restores have taken an own commit of each named document, and a hub has lacked
    * one of these commits. Each restore can count a whole backlog, which may have partly arrived.
    */
-  private boolean isTakenByRestore(Member device, AccountEntry entry) {
+  private boolean isTakenByRestore(Member member, AccountEntry entry) {
     long stored =
-        world.ledger.writes().stream()
-            .filter(it -> it.type().name.equals(entry.collection()))
-            .map(Write::docId)
-            .filter(device::hasEverStored)
-            .distinct()
+        member.everStored().stream()
+            .filter(
+                docId -> // the ledger has no writes of a sink's documents
+                world.ledger.writes(docId).stream()
+                        .allMatch(it -> it.type().name.equals(entry.collection())))
             .count();
-    return entry.count() <= stored * device.taken.countRestores()
-        && entry.samples().stream().allMatch(it -> device.taken.commits(it).findAny().isPresent())
-        && entry.samples().stream().flatMap(device.taken::commits).anyMatch(this::wasLacking);
+    return entry.count() <= stored * member.taken.countRestores()
+        && entry.samples().stream().allMatch(it -> member.taken.commits(it).findAny().isPresent())
+        && entry.samples().stream().flatMap(member.taken::commits).anyMatch(this::wasLacking);
   }
 
   /** Returns whether a hub has been without a commit at some time since the restore. */

@@ -399,6 +399,10 @@ public final class Member {
     return everStored.contains(docId);
   }
 
+  public Set<DocId> everStored() {
+    return Set.copyOf(everStored);
+  }
+
   /** Returns the documents that the running node stores now. */
   public Map<DocId, Copy> copies() {
     if (copies == null || !copiesTime.equals(world.now())) {
