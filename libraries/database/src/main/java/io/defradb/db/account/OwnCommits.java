@@ -102,7 +102,8 @@ public record OwnCommits(CommitReader commits) {
   }
 
   /** Returns an entry of a history after a log position, whoever has made its commit. */
-  Optional<LogEntry> search(Collection<Cid> heads, long afterSeq, Predicate<LogEntry> isWanted) {
+  public Optional<LogEntry> search(
+      Collection<Cid> heads, long afterSeq, Predicate<LogEntry> isWanted) {
     Set<Cid> seen = new HashSet<>(heads);
     Deque<Cid> open = new ArrayDeque<>(heads);
     while (!open.isEmpty() && seen.size() <= SEARCHED_MAX) {

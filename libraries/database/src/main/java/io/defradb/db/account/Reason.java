@@ -74,7 +74,8 @@ public enum Reason {
   REPLACED_DEVICE(
       State.LOST,
       "These writes have lost against changes that this device does not receive, made by the device"
-          + " that it replaces or by another member. Further writes on this device can lose, too."
+          + " that it replaces, by itself before a restore, or by another member. Further writes on"
+          + " this device can lose, too."
           + " Write the values again at a hub."),
   KEEPER_LOST(
       State.LOST,

@@ -3,6 +3,7 @@ package io.defradb.fleet.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.AccountEntry;
 import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -16,6 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the writes of a device that was restored from an older copy. */
 class RestoredDeviceTest {
@@ -82,6 +84,74 @@ class RestoredDeviceTest {
     fleet.run(Duration.ofMinutes(5));
 
     assertThat(states(hub)).containsExactly("alarm");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenAnEncryptedDocument_whenWrittenAgain_thenItWinsUnlessTheKeyIsWithheld(
+      boolean hasHubWritten) {
+    var fleet = new SimulatedFleet(1, YAML + "hubs: [{name: hub-a}]");
+    SimulatedMember device = fleet.join("pump", "", Map.of());
+    fleet.run(Duration.ofMinutes(1));
+    SimulatedDisk.Copy copy = device.disk().copy();
+    var encrypted = new EncryptionChoice(false, Set.of("state"));
+    DocId docId = device.replica().create("Pump", "{\"name\":\"p\",\"state\":\"a\"}", encrypted);
+    for (String state : List.of("b", "c", "running")) {
+      device.replica().update("Pump", docId, "{\"state\":\"%s\"}".formatted(state));
+    }
+    fleet.await("the hub has it", () -> states(fleet.hub).contains("running"));
+    if (hasHubWritten) {
+      fleet.hub.replica().update("Pump", docId, "{\"state\":\"serviced\"}");
+    }
+    device.kill();
+    device.disk().restore(copy);
+
+    device.start();
+    device.replica().create("Pump", "{\"name\":\"p\",\"state\":\"alarm\"}", encrypted);
+    fleet.run(Duration.ofMinutes(3));
+
+    assertThat(states(fleet.hub)).containsExactly(hasHubWritten ? "serviced" : "alarm");
+    assertThat(device.replication().account().entries())
+        .extracting(AccountEntry::reason)
+        .isEqualTo(hasHubWritten ? List.of("replaced_device") : List.of());
+  }
+
+  @Test
+  void givenExpiredMarkers_whenAHubHasCaughtUpFromTheOtherHub_thenNoDocumentReturns() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            """
+            name: plants
+            hubs: [{name: hub-a}, {name: hub-b}]
+            schema: "type Pump { name: String state: String }"
+            flows: [{collection: Pump, direction: up}]
+            retention: [{collection: Pump, evictAfter: 1s, maxSize: 1MB}]
+            """,
+            true);
+    SimulatedMember second = fleet.joinHub("hub-b");
+    SimulatedMember device = fleet.join("pump", "", Map.of());
+    fleet.run(Duration.ofMinutes(1));
+    List<SimulatedMember> hubs = List.of(fleet.hub, second);
+    SimulatedDisk.Copy copy = fleet.hub.disk().copy();
+    for (int batch = 0; batch < 30; batch++) {
+      for (int i = 0; i < 100; i++) {
+        create(device, batch + "/" + i, "running");
+      }
+      fleet.await("they are evicted", () -> states(device).isEmpty());
+    }
+    device.kill();
+    fleet.hub.kill();
+    fleet.hub.disk().restore(copy);
+    fleet.hub.start();
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(hubs).allMatch(hub -> states(hub).size() == 3_000);
+    second.kill();
+
+    device.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(states(device)).isEmpty();
   }
 
   @Test

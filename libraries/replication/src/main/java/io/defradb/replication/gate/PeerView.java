@@ -8,7 +8,9 @@ import io.defradb.dag.BlockCodec;
 import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.Catalog;
 import io.defradb.db.CommitAccess;
+import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.ddl.SchemaOffer;
@@ -354,7 +356,7 @@ public abstract sealed class PeerView permits OpenView, FleetView {
           .filter(CollectionVersion::isBranchable)
           .allMatch(collection -> scope(collection.collectionId()).isWhole());
     }
-    return isShared(docId)
+    return (isShared(docId) || isSoleAuthor(docId))
         && (ignoresPolicies()
             || (transaction.commits().collectionOf(docId).isPresent()
                 && allows(
@@ -362,6 +364,20 @@ public abstract sealed class PeerView permits OpenView, FleetView {
                         new CommitAccess(
                                 transaction, it.did().equals(did) ? it : Principal.ANONYMOUS)
                             .isVisible(docId))));
+  }
+
+  /**
+   * Returns whether the peer has contributed a document's whole history, as far as a bounded search
+   * shows. It needs the keys again after a restore, also if no flow sends the document to it.
+   */
+  private boolean isSoleAuthor(DocId docId) {
+    CommitReader commits = transaction.commits();
+    List<Cid> heads = commits.compositeHeads(docId).orElse(List.of());
+    return !commits.isCut(docId)
+        && heads.stream()
+            .flatMap(head -> commits.entry(head).stream())
+            .anyMatch(this::hasContributed)
+        && new OwnCommits(commits).search(heads, 0, entry -> !mayFetchBack(entry)).isEmpty();
   }
 
   /** Returns the offers of all collections whose rights are sent to the peer, by collection ID. */

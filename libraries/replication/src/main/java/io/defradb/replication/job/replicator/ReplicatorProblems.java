@@ -83,10 +83,17 @@ final class ReplicatorProblems {
         .map(Map.Entry::getKey);
   }
 
-  /** Returns the last lost writes that are not settled, and forgets them. */
-  synchronized List<Problem> takeLostWrites() {
-    List<Problem> taken = List.copyOf(lostWrites.values());
-    lostWrites.clear();
+  /**
+   * Returns the last lost writes that are not settled, and forgets them.
+   *
+   * @param isAny whether to include the documents of which this node has lost no commit
+   */
+  synchronized List<Problem> takeLostWrites(boolean isAny) {
+    List<Problem> taken =
+        lostWrites.values().stream()
+            .filter(it -> isAny || listed.containsKey(warningName(Cause.LOST_COMMIT, it.docId())))
+            .toList();
+    taken.forEach(it -> lostWrites.remove(it.docId()));
     return store
         .database()
         .read(
@@ -168,8 +175,12 @@ final class ReplicatorProblems {
     store(
         Set.of(),
         Set.of(),
-        Map.of(problem.cause().label() + " " + problem.docId(), List.of(problem)));
+        Map.of(warningName(problem.cause(), problem.docId()), List.of(problem)));
     log.add(store.peer(), problem);
+  }
+
+  private static String warningName(Cause cause, String docId) {
+    return cause.label() + " " + docId;
   }
 
   /**

@@ -359,10 +359,12 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
   /**
    * Returns the writes that have lost at a peer since the last call, against commits that this node
    * lacks.
+   *
+   * @param isAny whether to include the documents of which this node has lost no commit
    */
-  public List<Problem> takeLostWrites(PeerId peer) {
+  public List<Problem> takeLostWrites(PeerId peer, boolean isAny) {
     ReplicatorTask task = tasks.get(peer);
-    return task == null ? List.of() : task.problems().takeLostWrites();
+    return task == null ? List.of() : task.problems().takeLostWrites(isAny);
   }
 
   /** Returns the replicators in the form that users see, sorted by peer ID. */

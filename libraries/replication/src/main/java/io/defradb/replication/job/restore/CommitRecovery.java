@@ -111,11 +111,11 @@ public final class CommitRecovery implements ConnectionListener {
     targets.keySet().removeIf(peer -> !replicators.exists(peer));
     peers.forEach(peer -> target(peer).task.request());
     for (Target target : targets.values()) {
-      if (target.isReplacing()) {
+      if (target.isReplacing() || (target.hasPassed && !target.isRecovered)) {
         InheritedLosses.record(
             database,
             commitReturn.views().rules().flows(),
-            replicators.takeLostWrites(target.peer));
+            replicators.takeLostWrites(target.peer, target.isReplacing()));
       }
     }
     if (!database.read(replicators::awaitedPeers).isEmpty()) {
@@ -400,7 +400,7 @@ public final class CommitRecovery implements ConnectionListener {
               page ->
                   commitReturn
                       .replacing(predecessors)
-                      .fetch(peer, page.commits())
+                      .fetch(peer, commitReturn.wanted(page))
                       .thenComposeAsync(
                           hasAll -> continueAfter(page, position, listing, wasComplete && hasAll),
                           workers),

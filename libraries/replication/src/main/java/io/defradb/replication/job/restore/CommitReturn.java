@@ -6,6 +6,8 @@ import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
@@ -15,6 +17,7 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.reader.SentCommit;
+import io.defradb.replication.gate.reader.SentPage;
 import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.replication.protocol.rights.RightsExchange;
@@ -59,6 +62,31 @@ public record CommitReturn(
 
   private Set<String> signers() {
     return lostWrites.signers();
+  }
+
+  /**
+   * Returns the commits of a page without the relayed documents that this node may have evicted. A
+   * hub that has caught up from another hub lists them as new, so their age does not show that. The
+   * documents of keys stay, because later writes must follow their heads. Reads the store.
+   */
+  List<SentCommit> wanted(SentPage page) {
+    try (Transaction transaction = database.begin(true)) {
+      return page.commits().stream()
+          .filter(it -> !page.relayed().contains(it.cid()) || !mayBeEvicted(it, transaction))
+          .toList();
+    }
+  }
+
+  private static boolean mayBeEvicted(SentCommit commit, Transaction transaction) {
+    DocId docId = commit.docId();
+    return docId != null
+        && transaction
+            .catalog()
+            .activeById(commit.collectionId())
+            .filter(it -> !it.identity().hasKey())
+            .filter(it -> new RetentionRecords(transaction, it).get(Figure.UNMARKED_UNTIL) > 0)
+            .filter(it -> transaction.commits().tip(it, docId).isEmpty())
+            .isPresent();
   }
 
   /** Fetches the lost commits, and returns whether no later attempt is needed. Reads the store. */
@@ -159,8 +187,7 @@ public record CommitReturn(
                     new DocumentHeads(
                         commit.document(), List.of(commit.cid().toString()), List.of()))
             .toList();
-    List<SentCommit> inherited =
-        predecessors.isEmpty() ? List.of() : lost.stream().filter(it -> !isStored(it)).toList();
+    List<SentCommit> inherited = lost.stream().filter(it -> !isStored(it)).toList();
     return fetcher
         .fetch(peer, collection, documents)
         .thenApplyAsync(

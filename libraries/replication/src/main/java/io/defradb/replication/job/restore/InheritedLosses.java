@@ -12,9 +12,9 @@ import io.defradb.schema.CollectionVersion;
 import java.util.List;
 
 /**
- * Records in the account the writes of a replacing device that lose although it has fetched what it
- * could of its predecessors. In a collection that flows down, the winning commit arrives, and the
- * next write wins. So only collections that the device may not read are concerned.
+ * Records in the account the writes of a replacing or restored device that lose although it has
+ * fetched what it could of the earlier commits. In a collection that flows down, the winning commit
+ * arrives, and the next write wins. So only collections that the device may not read are concerned.
  */
 final class InheritedLosses {
   private InheritedLosses() {}
