@@ -109,7 +109,7 @@ public enum Reason {
   RETURN_REJECTED(
       State.WITHHELD,
       "This device has received changes that its hub lacks, and only a writer can return them,"
-          + " because they are unsigned, cut, protected or outside their author's filter. Start their"
+          + " because they are unsigned, cut, protected, outside their author's filter, or of a revoked author. Start their"
           + " author or another hub, let this device's role write the documents, or truncate the collection here."),
   MISSED_MOVE(
       State.WITHHELD,
@@ -118,8 +118,8 @@ public enum Reason {
           + " `defradb fleet check --repair`."),
   HIDDEN_BY_OWN_CHANGE(
       State.LOST,
-      "This node does not show received changes, because they have lost against its own changes or"
-          + " deletions, which it does not send. Truncate the collection here and run `defradb fleet"
+      "This node does not show received changes, because they have lost against changes or"
+          + " deletions that it does not send, or that its hub rejects. Truncate the collection here and run `defradb fleet"
           + " check --repair`, or add a flow up."),
   REVOKED(
       State.WITHHELD,

@@ -78,7 +78,7 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
       return false;
     }
     return directory
-        .findSigner(pair.state(), signer)
+        .findAuthor(pair.state(), signer)
         .map(member -> pair.isHub(member) || pair.access(member, collection).mayWrite())
         .orElseGet(
             () ->
@@ -103,7 +103,7 @@ record FleetAdmission(FleetSharing sharing, FleetRecords records, MemberDirector
       return Optional.empty();
     }
     return directory
-        .findSigner(state, signer)
+        .findAuthor(state, signer)
         .or(() -> peer.equals(state.self()) ? state.member() : directory.find(state, peer))
         .flatMap(
             author ->

@@ -1,6 +1,7 @@
 package io.defradb.fleet.rights;
 
 import io.defradb.cache.LruMap;
+import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.hub.Grant;
 import io.defradb.fleet.hub.MemberHistory;
 import io.defradb.fleet.hub.RegisteredDevice;
@@ -155,6 +156,20 @@ public final class MemberDirectory {
       return Optional.ofNullable(signers.get(did))
           .or(() -> state.member().filter(self -> self.did().equals(did)));
     }
+  }
+
+  /**
+   * Returns the member like {@link #findSigner}, or a hub that was revoked with its commits kept.
+   */
+  Optional<Member> findAuthor(FleetState state, String did) {
+    return findSigner(state, did)
+        .or(
+            () ->
+                state
+                    .revocations()
+                    .findKeptSigner(did)
+                    .filter(peer -> isRetiredHub(state, peer))
+                    .map(peer -> new Member("", peer, did, Hub.ROLE, Map.of())));
   }
 
   /** On a hub, returns the revoked devices with the name of a member. */

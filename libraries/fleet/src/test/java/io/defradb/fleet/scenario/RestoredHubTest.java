@@ -1,5 +1,6 @@
 package io.defradb.fleet.scenario;
 
+import static io.defradb.fleet.testing.SimulatedFleet.apply;
 import static io.defradb.replication.testing.RetentionNodes.READING;
 import static io.defradb.replication.testing.RetentionNodes.readings;
 import static io.defradb.replication.testing.RetentionNodes.total;
@@ -733,5 +734,33 @@ class RestoredHubTest {
     fleet.run(Duration.ofMinutes(1));
 
     assertThat(lostWrites()).isEqualTo(isLost ? List.of(docId.text()) : List.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenARevokedHubsWritesOnADevice_thenTheyReturnOrTheChangesThatTheyHideAreReported(
+      boolean keepsCommits) {
+    apply(hub, YAML.replace("{name: hub-a}", "{name: hub-a}, {name: hub-b}"));
+    SimulatedMember dying = fleet.joinHub("hub-b");
+    SimulatedMember panel = fleet.join("panel", "panel", Map.of());
+    DocId docId = create(hub);
+    fleet.run(Duration.ofMinutes(1));
+    hub.kill();
+    change(dying, docId, "{\"note\":\"old %d\"}", 8);
+    fleet.run(Duration.ofMinutes(2));
+    dying.kill();
+    hub.start();
+    hub.fleet().revoke("hub-b", keepsCommits, Confirmation.GIVEN);
+    fleet.run(Duration.ofMinutes(3));
+
+    change(hub, docId, "{\"note\":\"new\"}", 1);
+    fleet.run(Duration.ofMinutes(10));
+
+    assertThat(panel.replica().state().get(READING))
+        .extracting(reading -> reading.get("note").asText())
+        .containsExactly(keepsCommits ? "new" : "old 7");
+    assertThat(panel.replication().account().entries().stream().map(AccountEntry::reason))
+        .containsExactlyInAnyOrderElementsOf(
+            keepsCommits ? List.of() : List.of("return_rejected", "hidden_by_own_change"));
   }
 }

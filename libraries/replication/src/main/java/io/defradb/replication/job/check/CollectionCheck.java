@@ -52,6 +52,9 @@ final class CollectionCheck {
   /** So few documents are named at once, which saves the peer a scan of its collection. */
   private static final int NAMED_MAX = 64;
 
+  private static final Verdict.Lack HIDDEN =
+      new Verdict.Lack(CheckReport.Kind.UNAPPLIED, Reason.HIDDEN_BY_OWN_CHANGE);
+
   private final CheckContext context;
   private final PeerAccess access;
   private final PeerId peer;
@@ -302,6 +305,8 @@ final class CollectionCheck {
           Verdict.of(own.get(i), theirs, response.unmarkedSeconds(), self, used.contains(docId));
       if (verdict.gravest() == null && own.get(i).isReceived() && !own.get(i).isComplete()) {
         verdict = withHiddenChanges(snapshot, verdict);
+      } else if (isHiddenByUnreturned(snapshot, verdict)) {
+        verdict = new Verdict(verdict.own(), verdict.theirs(), verdict.there(), HIDDEN);
       }
       if (verdict.gravest() != null) {
         verdicts.add(
@@ -319,13 +324,20 @@ final class CollectionCheck {
     boolean isHidden =
         new UnappliedChanges(snapshot, collection, false)
             .areHiddenByOwn(equal.docId(), equal.own().named().heads(), peer);
-    return isHidden
-        ? new Verdict(
-            equal.own(),
-            equal.theirs(),
-            null,
-            new Verdict.Lack(CheckReport.Kind.UNAPPLIED, Reason.HIDDEN_BY_OWN_CHANGE))
-        : equal;
+    return isHidden ? new Verdict(equal.own(), equal.theirs(), null, HIDDEN) : equal;
+  }
+
+  /** Returns whether the peer's changes have lost here against commits that it has rejected. */
+  private boolean isHiddenByUnreturned(Transaction snapshot, Verdict verdict) {
+    return verdict.here() == null
+        && verdict.there() != null
+        && verdict.isUnsent()
+        && verdict.own().isReceived()
+        && new AccountStore(snapshot)
+            .named(Reason.RETURN_REJECTED, collection.name())
+            .contains(verdict.docId())
+        && new UnappliedChanges(snapshot, collection, false)
+            .areHiddenByUnreturned(verdict.docId(), verdict.theirs().heads());
   }
 
   /** Transfers what is missing if the mode says so, and returns the verdicts that remain. */

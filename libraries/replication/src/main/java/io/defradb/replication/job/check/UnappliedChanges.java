@@ -88,6 +88,18 @@ record UnappliedChanges(Transaction transaction, CollectionVersion collection, b
         .anyMatch(winner -> OwnCommits.isOwn(winner) && !shared.contains(winner.cid()));
   }
 
+  /**
+   * Returns whether a received change has lost against a commit that the peer lacks.
+   *
+   * @param theirs the peer's heads, which this node has
+   */
+  boolean areHiddenByUnreturned(DocId docId, List<Cid> theirs) {
+    var history = new OwnCommits(transaction.commits());
+    return winnersOfFields(docId)
+        .flatMap(winner -> transaction.commits().entry(winner).stream())
+        .anyMatch(winner -> theirs.stream().noneMatch(head -> history.contains(head, winner)));
+  }
+
   /** Returns the commits against which the last received value of a field has lost. */
   private Stream<Cid> winnersOfFields(DocId docId) {
     CommitReader commits = transaction.commits();
