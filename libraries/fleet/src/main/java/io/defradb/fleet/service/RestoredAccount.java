@@ -101,7 +101,10 @@ final class RestoredAccount implements ReportMarks {
     account.add(reason, entry.collection(), Math.max(entry.count() - kept, docIds.size()), docIds);
   }
 
-  /** Records the writes up to a lost commit, without as many documents as are still undelivered. */
+  /**
+   * Records the writes up to a lost commit, without as many documents as are still withheld. A
+   * backlog counts in full, because the present backlog can consist of other writes.
+   */
   private static void recordLoss(
       NewestCommit commit, MemberAccount last, Account now, Transaction transaction) {
     String collection = commit.collection();
@@ -116,7 +119,7 @@ final class RestoredAccount implements ReportMarks {
             .filter(
                 docId -> transaction.commits().compositeHeads(docId).orElse(List.of()).isEmpty());
     List<DocId> docIds = Stream.concat(Stream.of(commit.docId()), gone).distinct().toList();
-    long kept = count(now.entries(), now.pendingByCollection(), commit.reason(), collection);
+    long kept = count(now.entries(), List.of(), commit.reason(), collection);
     new AccountStore(transaction)
         .add(Reason.RESTORED_BACKLOG, collection, Math.max(reported - kept, docIds.size()), docIds);
   }

@@ -216,9 +216,10 @@ class RestoredAccountTest {
     long backlog = report().backlog();
 
     restore(backup);
+    create("b", 20, "north");
     settle();
 
-    assertThat(countAtHub()).isLessThan(100);
+    assertThat(countAtHub()).isLessThan(120);
     assertThat(entries()).containsExactly("restored_backlog " + backlog);
   }
 
