@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** A hub moves a document out of a device's flow after the device has evicted it. */
@@ -63,5 +64,35 @@ class MissedDeparturesTest {
 
     assertThat(count).isCompletedWithValue(1L);
     assertThat(device.replica().state()).isEqualTo(fleet.hub.replica().state());
+  }
+
+  @Test
+  void givenAFailedReturn_whenTheDocumentLeavesTheFlow_thenTheDeviceGivesItUp() {
+    var hubs =
+        new SimulatedFleet(
+            1,
+            YAML.replace("{name: hub-a}", "{name: hub-a}, {name: hub-b}")
+                .replace("10s", "10s, confirmations: 1"),
+            true);
+    SimulatedMember second = hubs.joinHub("hub-b");
+    SimulatedMember pump = hubs.join("pump", "", Map.of());
+    DocId docId = pump.replica().create("Task", "{\"state\":\"open\"}", EncryptionChoice.NONE);
+    hubs.run(Duration.ofMinutes(1));
+    hubs.hub.kill();
+    second.replica().update("Task", docId, "{\"state\":\"open\"}");
+    hubs.run(Duration.ofMinutes(3));
+    second.kill();
+    hubs.hub.start();
+    hubs.hub.replica().update("Task", docId, "{\"state\":\"late\"}");
+    hubs.hub.replica().update("Task", docId, "{\"state\":\"open\"}");
+    hubs.run(Duration.ofMinutes(3));
+    Supplier<String> problems =
+        () -> SimulatedFleet.find(pump, "pump").orElseThrow().report().problems().toString();
+    assertThat(problems.get()).contains("no keeper has returned its history");
+
+    hubs.hub.replica().update("Task", docId, "{\"state\":\"closed\"}");
+    hubs.run(Duration.ofMinutes(3));
+
+    assertThat(problems.get()).doesNotContain("no keeper has returned its history");
   }
 }

@@ -163,6 +163,10 @@ public final class IncomingDocuments {
     return failed.containsKey(new Key(collection.collectionId(), docId));
   }
 
+  void forget(CollectionVersion collection, DocId docId) {
+    failed.remove(new Key(collection.collectionId(), docId));
+  }
+
   boolean hasFailures() {
     return !failed.isEmpty();
   }

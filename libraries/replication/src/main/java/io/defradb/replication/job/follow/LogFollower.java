@@ -242,12 +242,19 @@ public final class LogFollower {
     private List<ChainHeads> wanted(CollectionVersion collection, PullPage.Part part) {
       List<ChainHeads> wanted = new ArrayList<>(part.matching());
       try (Transaction transaction = records.database().begin(true)) {
-        part.others().stream()
-            .filter(
-                chain ->
-                    transaction.commits().tip(collection, chain.docId()).isPresent()
-                        || incoming.hasFailed(collection, chain.docId()))
-            .forEach(wanted::add);
+        for (ChainHeads chain : part.others()) {
+          DocId docId = chain.docId();
+          if (transaction.commits().tip(collection, docId).isPresent()) {
+            wanted.add(chain);
+          } else if (incoming.hasFailed(collection, docId)) {
+            // The peer may hide commits of an evicted document that has left the filter.
+            if (transaction.markers().of(collection.collectionId(), docId).eviction() == null) {
+              wanted.add(chain);
+            } else {
+              incoming.forget(collection, docId);
+            }
+          }
+        }
       }
       return wanted;
     }
