@@ -781,4 +781,24 @@ class FleetCheckTest {
         .extracting(AccountEntry::reason)
         .containsExactly(Reason.DROPPED_UNCONFIRMED.label());
   }
+
+  @Test
+  void givenAPeriodicCheckThatCannotFetch_whenTheCauseHasPassed_thenItIsRepeatedSoon() {
+    start("down", "");
+    SimulatedMember panel = join("panel", "north");
+    write(hub, "north", 3);
+    settle();
+    lose(panel);
+    panel.kill();
+    panel.start();
+    fleet.run(Duration.ofSeconds(5));
+    panel.disk().setFull(true);
+    settle();
+    assertThat(count(panel)).isZero();
+
+    panel.disk().setFull(false);
+    fleet.run(Duration.ofMinutes(10));
+
+    assertThat(count(panel)).isEqualTo(3);
+  }
 }

@@ -80,6 +80,7 @@ final class CollectionCheck {
   private long named;
   private boolean hasNewLoss;
   private boolean hasRepaired;
+  private boolean hasUnfetched;
   private boolean isFinished;
 
   /** The time of the comparison, without that of the link and of the named documents. */
@@ -117,7 +118,7 @@ final class CollectionCheck {
    */
   Duration scanTime() {
     return Duration.ofNanos(
-        isFinished && !hasRepaired && !hasUnreturned() ? Math.max(0, scanNanos) : 0);
+        isFinished && !hasRepaired && !hasUnrepaired() ? Math.max(0, scanNanos) : 0);
   }
 
   /**
@@ -130,9 +131,12 @@ final class CollectionCheck {
             (result, failure) -> scanNanos += sign * (context.host().loop().nanoTime() - start));
   }
 
-  /** Returns whether the hub lacks changes that this device has received, and does not send. */
-  boolean hasUnreturned() {
-    return !unreturned.isEmpty();
+  /**
+   * Returns whether a repair has failed that nothing else repeats: this node has not fetched some
+   * changes, or the hub lacks changes that this device has received and does not send.
+   */
+  boolean hasUnrepaired() {
+    return hasUnfetched || !unreturned.isEmpty();
   }
 
   /** Runs the check. It fails like a {@link CheckClient}. */
@@ -363,6 +367,7 @@ final class CollectionCheck {
   private void count(Verdict verdict) {
     Verdict.Lack lack = Objects.requireNonNull(verdict.gravest());
     Finding finding = verdict.describe(lack);
+    hasUnfetched |= verdict.canFetch();
     hasNewLoss |= verdict.isLostThere() && !verdict.own().isKnownLost();
     if (verdict.isUnsent() && verdict.there() != null && verdict.there().kind().isDifference()) {
       unreturned.add(verdict.docId());

@@ -226,7 +226,7 @@ public final class SelfChecks implements ConnectionListener {
 
   /**
    * Runs the checks one after the other, also after a failure, and plans the next run. Documents
-   * that the hub has not taken back are checked again soon, because their author may return them.
+   * that were not repaired are checked again soon, because the cause may pass.
    */
   private CompletionStage<Outcome> runAll(PeerId peer, List<CollectionCheck> checks) {
     CompletionStage<Boolean> last = CompletableFuture.completedFuture(true);
@@ -235,7 +235,7 @@ public final class SelfChecks implements ConnectionListener {
           last.thenCompose(
               isComplete ->
                   ExchangeProtocol.unlessUnknown(
-                          check.run().thenApply(report -> isComplete && !check.hasUnreturned()),
+                          check.run().thenApply(report -> isComplete && !check.hasUnrepaired()),
                           isComplete)
                       .exceptionally(
                           failure -> {
