@@ -454,9 +454,12 @@ public final class Member {
   /** Returns the heads in the running node's marker of an evicted document; none without one. */
   public List<Cid> evictedHeads(Type type, DocId docId) {
     try (Transaction transaction = node.replica().database().begin(true)) {
-      String collectionId = transaction.catalog().requireByName(type.name).collectionId();
-      Eviction marker = transaction.markers().of(collectionId, docId).eviction();
-      return marker == null ? List.of() : marker.heads();
+      return transaction
+          .catalog()
+          .activeByName(type.name)
+          .map(it -> transaction.markers().of(it.collectionId(), docId).eviction())
+          .map(Eviction::heads)
+          .orElse(List.of());
     }
   }
 
