@@ -124,7 +124,7 @@ record Convergence(World world, Verdict verdict) {
       if (own != null || !copy.isDeleted()) {
         verdict.fail("a device is behind", "%s has %s, and %s has %s", hub, copy, other, own);
       }
-    } else if (other.receives(type) && own != null && isUnaware(other, own, copy)) {
+    } else if (other.receives(type) && own != null) {
       checkMissedMove(hub, copy, other, own);
     }
   }
@@ -134,7 +134,7 @@ record Convergence(World world, Verdict verdict) {
     if (hub.isSummarized(copy.type(), copy.docId())
         && new Statuses(world).hasProblem(device, copy.docId())) {
       verdict.allowOutdated(device, copy);
-    } else {
+    } else if (isUnaware(device, own, copy)) {
       verdict.fail(
           "a device has missed a move", "%s has %s, and %s has %s", hub, copy, device, own);
     }
