@@ -6,6 +6,8 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.job.retention.KeptHistory;
 import io.defradb.replication.job.retention.MissedDepartures;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -63,6 +65,24 @@ class MissedDeparturesTest {
     fleet.await("the sync has ended", count::isDone);
 
     assertThat(count).isCompletedWithValue(1L);
+    assertThat(device.replica().state()).isEqualTo(fleet.hub.replica().state());
+  }
+
+  @Test
+  void givenAMissedMove_whenAnotherCommitBringsTheDocumentBack_thenTheMoveArrives() {
+    fleet.run(Duration.ofMinutes(1)); // the first check ends
+    DocId docId = moveEvicted();
+    CollectionVersion tasks =
+        device.replica().database().read(it -> it.catalog().requireByName("Task"));
+    Cid other = Cid.of(Cid.DAG_CBOR, new byte[] {1});
+
+    var returned =
+        new KeptHistory(device.returns())
+            .prepare(tasks, docId, other, fleet.hub.id())
+            .toCompletableFuture();
+    fleet.await("it has returned", returned::isDone);
+    fleet.run(Duration.ofSeconds(2));
+
     assertThat(device.replica().state()).isEqualTo(fleet.hub.replica().state());
   }
 

@@ -79,12 +79,22 @@ public final class KeptHistory implements RemovedHistory {
         .thenComposeAsync(
             isOld -> {
               if (!isOld) {
-                return returns.bringBack(collection, List.of(docId), sources);
+                return returns
+                    .bringBack(collection, List.of(docId), sources)
+                    .thenRunAsync(() -> fetchDeparture(collection, docId), returns.workers());
               }
               update(collection, docId, current -> current.withAncestors(List.of(commit)));
               return CompletableFuture.completedFuture(null);
             },
             returns.workers());
+  }
+
+  /**
+   * Updates a returned document, because the received commit can be older than a missed move. The
+   * commit must not wait for that update, which may include it. The next check covers a failure.
+   */
+  private void fetchDeparture(CollectionVersion collection, DocId docId) {
+    var unused = new MissedDepartures(returns, collection).fetch(List.of(docId));
   }
 
   @Override

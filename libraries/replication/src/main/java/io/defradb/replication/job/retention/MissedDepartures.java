@@ -29,7 +29,7 @@ public record MissedDepartures(DocumentReturns returns, CollectionVersion collec
   }
 
   /** Asks a connected keeper. Without one, the check of the next connection fetches the commits. */
-  private CompletionStage<Void> fetch(List<DocId> docIds) {
+  CompletionStage<Void> fetch(List<DocId> docIds) {
     List<PeerAddresses> keepers = returns.keepers(collection);
     return keepers.isEmpty() || !returns.host().isConnected(keepers.get(0).id())
         ? CompletableFuture.completedFuture(null)
