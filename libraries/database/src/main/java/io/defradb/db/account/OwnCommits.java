@@ -101,6 +101,17 @@ public record OwnCommits(CommitReader commits) {
     return true;
   }
 
+  /** Returns whether all commits of a history are known to pass a test. */
+  public boolean areAll(Collection<Cid> heads, Predicate<LogEntry> test) {
+    Set<Cid> reached = new HashSet<>(heads);
+    Predicate<LogEntry> fails =
+        entry -> {
+          reached.addAll(entry.heads());
+          return !test.test(entry);
+        };
+    return search(heads, 0, fails).isEmpty() && reached.size() <= SEARCHED_MAX;
+  }
+
   /** Returns an entry of a history after a log position, whoever has made its commit. */
   public Optional<LogEntry> search(
       Collection<Cid> heads, long afterSeq, Predicate<LogEntry> isWanted) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.OwnCommits;
+import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +117,29 @@ class RestoredDeviceTest {
     assertThat(device.replication().account().entries())
         .extracting(AccountEntry::reason)
         .isEqualTo(hasHubWritten ? List.of("replaced_device") : List.of());
+  }
+
+  @Test
+  void givenAnotherAuthorBeyondTheSearchedHistory_thenADeviceIsNotTheSoleAuthor() {
+    var fleet = new SimulatedFleet(1, YAML + "hubs: [{name: hub-a}]");
+    DocId docId = fleet.hub.replica().create("Pump", "{\"name\":\"p\"}", EncryptionChoice.NONE);
+    Predicate<Predicate<LogEntry>> areAll =
+        test ->
+            fleet
+                .hub
+                .replica()
+                .database()
+                .read(
+                    it ->
+                        new OwnCommits(it.commits())
+                            .areAll(it.commits().compositeHeads(docId).orElseThrow(), test));
+    assertThat(areAll.test(any -> true)).isTrue();
+
+    for (int i = 0; i < 10_010; i++) {
+      fleet.hub.replica().update("Pump", docId, "{\"state\":\"%d\"}".formatted(i));
+    }
+
+    assertThat(areAll.test(entry -> entry.op() != LogEntry.Op.CREATE)).isFalse();
   }
 
   @Test

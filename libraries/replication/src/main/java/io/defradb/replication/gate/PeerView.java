@@ -367,8 +367,8 @@ public abstract sealed class PeerView permits OpenView, FleetView {
   }
 
   /**
-   * Returns whether the peer has contributed a document's whole history, as far as a bounded search
-   * shows. It needs the keys again after a restore, also if no flow sends the document to it.
+   * Returns whether the peer is known to have contributed a document's whole history. It needs the
+   * keys again after a restore, also if no flow sends the document to it.
    */
   private boolean isSoleAuthor(DocId docId) {
     CommitReader commits = transaction.commits();
@@ -377,7 +377,7 @@ public abstract sealed class PeerView permits OpenView, FleetView {
         && heads.stream()
             .flatMap(head -> commits.entry(head).stream())
             .anyMatch(this::hasContributed)
-        && new OwnCommits(commits).search(heads, 0, entry -> !mayFetchBack(entry)).isEmpty();
+        && new OwnCommits(commits).areAll(heads, this::mayFetchBack);
   }
 
   /** Returns the offers of all collections whose rights are sent to the peer, by collection ID. */
