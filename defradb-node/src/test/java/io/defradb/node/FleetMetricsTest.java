@@ -114,7 +114,17 @@ class FleetMetricsTest {
     AccountEntry loss = AccountEntry.of(Reason.ERASED, "Part", 2, List.of());
     var account =
         new MemberAccount(
-            List.of(loss, loss), List.of(), 0, 0, Duration.ZERO, "", List.of(), 0, List.of(), null);
+            List.of(loss, loss),
+            List.of(),
+            0,
+            0,
+            Duration.ZERO,
+            "",
+            List.of(),
+            0,
+            List.of(),
+            List.of(),
+            null);
 
     assertThat(
             scrape(

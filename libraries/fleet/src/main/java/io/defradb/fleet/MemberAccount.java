@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
  * @param pending its backlog by collection, as far as it was examined and has fitted into the
  *     report
+ * @param revokedNeighbours the peer IDs of the revoked devices that may have fetched undelivered
+ *     changes from a device. A report has up to {@link #NEIGHBOURS_MAX}
  * @param mark {@code null} unless a device has sent the report, and has undelivered writes
  */
 public record MemberAccount(
@@ -38,9 +40,13 @@ public record MemberAccount(
     List<String> hubsBehind,
     long acknowledgedWithheld,
     List<PendingDocuments> pending,
+    List<String> revokedNeighbours,
     @Nullable ReportMark mark) {
   /** A change that has waited for longer is overdue. */
   public static final Duration OVERDUE = ChangeAge.OVERDUE;
+
+  /** A list of so many revoked neighbours may be incomplete. */
+  public static final int NEIGHBOURS_MAX = 8;
 
   /** Copies the lists. */
   public MemberAccount {
@@ -48,6 +54,7 @@ public record MemberAccount(
     warnings = List.copyOf(warnings);
     hubsBehind = List.copyOf(hubsBehind);
     pending = List.copyOf(pending);
+    revokedNeighbours = List.copyOf(revokedNeighbours);
   }
 
   /** Returns whether an age is overdue. It counts whole seconds, as a report does. */
@@ -86,6 +93,7 @@ public record MemberAccount(
         hubsBehind,
         acknowledgedWithheld,
         pending,
+        revokedNeighbours,
         mark);
   }
 
@@ -101,6 +109,7 @@ public record MemberAccount(
         hubsBehind,
         acknowledgedWithheld,
         pending,
+        revokedNeighbours,
         other);
   }
 }

@@ -59,9 +59,13 @@ public interface ErasurePeers {
     return Optional.empty();
   }
 
-  /** Returns the IDs of the hubs that have left the fleet at or after a log position. */
-  default Set<String> hubsGoneSince(long seq) {
-    return Set.of();
+  /**
+   * Returns whether a revoked member may have passed documents to another member that has left. A
+   * hub counts if it was revoked at or after a log position, and a device if it has reported a
+   * contact.
+   */
+  default boolean mayHaveSupplied(String source, String receiver, long seq) {
+    return false;
   }
 
   /**

@@ -7,6 +7,7 @@ import io.defradb.multiformats.Bytes;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -85,16 +86,7 @@ final class OrderHolders {
         }
       }
     }
-    // A hub that leaves without a receipt cannot name the members that have left before it. This
-    // node has allowed for that only if it has examined the documents afterwards.
-    boolean hasExamined = records.holders(id).filter(it -> it.contains(peers.self())).isPresent();
-    long examinedSeq = hasExamined ? records.appliedSeq(id).orElse(0L) : 0;
-    if (peers.hubsGoneSince(examinedSeq).stream()
-        .anyMatch(hub -> found.contains(hub) && !receipts.containsKey(hub))) {
-      known.stream()
-          .filter(node -> node.hasLeft() && !receipts.containsKey(node.peerId()))
-          .forEach(node -> found.add(node.peerId()));
-    }
+    addSuppliedByDeparted(id, receipts.keySet(), found);
     // A device with an undelivered copy names itself in its receipt, unless it is revoked first.
     long appliedSeq = records.appliedSeq(id).orElse(Long.MAX_VALUE);
     transaction.catalog().activeById(order.collectionId()).stream()
@@ -102,5 +94,30 @@ final class OrderHolders {
         .filter(device -> !receipts.containsKey(device))
         .forEach(found::add);
     return found;
+  }
+
+  /**
+   * A member that leaves without a receipt cannot name the members that it has supplied, and that
+   * have left too. This node has allowed for a hub's departure only if it has examined the
+   * documents afterwards.
+   */
+  private void addSuppliedByDeparted(String id, Set<String> confirmed, Set<String> found) {
+    boolean hasExamined = records.holders(id).filter(it -> it.contains(peers.self())).isPresent();
+    long examinedSeq = hasExamined ? records.appliedSeq(id).orElse(0L) : 0;
+    List<String> departed =
+        known.stream()
+            .filter(node -> node.hasLeft() && !confirmed.contains(node.peerId()))
+            .map(ErasurePeers.Node::peerId)
+            .toList();
+    Deque<String> sources = new ArrayDeque<>(departed.stream().filter(found::contains).toList());
+    while (!sources.isEmpty()) {
+      String source = sources.remove();
+      for (String receiver : departed) {
+        if (!found.contains(receiver) && peers.mayHaveSupplied(source, receiver, examinedSeq)) {
+          found.add(receiver);
+          sources.add(receiver);
+        }
+      }
+    }
   }
 }

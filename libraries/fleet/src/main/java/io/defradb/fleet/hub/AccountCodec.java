@@ -58,6 +58,10 @@ final class AccountCodec {
             "p",
             unlessEmpty(
                 account.pending().stream().limit(PENDING_MAX).map(AccountCodec::encode).toList()))
+        .put(
+            "g",
+            unlessEmpty(
+                account.revokedNeighbours().stream().limit(MemberAccount.NEIGHBOURS_MAX).toList()))
         .put("m", mark == null ? null : mark.number())
         .put(
             "N",
@@ -118,6 +122,7 @@ final class AccountCodec {
             .limit(PENDING_MAX)
             .map(AccountCodec::decodePending)
             .toList(),
+        labels(fields, "g", MemberAccount.NEIGHBOURS_MAX),
         fields.has("m")
             ? new ReportMark(
                 count(fields, "m"),

@@ -2,10 +2,13 @@ package io.defradb.fleet.rights;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.OrderTraces;
+import io.defradb.fleet.MemberAccount;
+import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Flow;
 import io.defradb.fleet.hub.HistoryRecorder;
+import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Registry;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetRecords;
@@ -175,12 +178,25 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   }
 
   @Override
-  public Set<String> hubsGoneSince(long seq) {
-    return records.state().filter(FleetState::isHub).stream()
-        .flatMap(registry::formerHubs)
-        .filter(hub -> histories.leftSeq(hub) >= seq)
-        .map(PeerId::toString)
-        .collect(Collectors.toSet());
+  public boolean mayHaveSupplied(String source, String receiver, long seq) {
+    FleetState state = records.state().filter(FleetState::isHub).orElse(null);
+    PeerId peer = PeerId.parse(source);
+    if (state == null || !state.isRevoked(peer)) {
+      return false;
+    }
+    return registry
+        .find(peer)
+        .map(device -> mayHaveMet(device, receiver))
+        .orElseGet(() -> histories.leftSeq(peer) >= seq);
+  }
+
+  private static boolean mayHaveMet(RegisteredDevice device, String revoked) {
+    return Optional.ofNullable(device.contact())
+        .map(RegisteredDevice.Contact::report)
+        .map(MemberReport::account)
+        .map(MemberAccount::revokedNeighbours)
+        .filter(met -> met.size() >= MemberAccount.NEIGHBOURS_MAX || met.contains(revoked))
+        .isPresent();
   }
 
   @Override

@@ -14,6 +14,7 @@ import io.defradb.fleet.peer.RecordExchange;
 import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
+import io.defradb.fleet.state.FleetStore;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
@@ -63,6 +64,7 @@ final class Reporter {
   private final DescriptionFollower follower;
   private final RecordExchange exchange;
   private final RestoredAccount restored;
+  private final SuppliedNeighbours neighbours;
   final MembershipNotices notices;
   final FailedTasks tasks;
   private final AtomicBoolean isRequested = new AtomicBoolean();
@@ -88,6 +90,7 @@ final class Reporter {
     this.follower = follower;
     this.exchange = exchange;
     this.restored = restored;
+    neighbours = new SuppliedNeighbours(new FleetStore(links.database()), flows);
     tasks = new FailedTasks(links.host().loop()::nanoTime);
     tasks.watch(links.scheduler().failures());
   }
@@ -175,6 +178,7 @@ final class Reporter {
         hubsBehind.stream().map(PeerId::toString).toList(),
         status.account().acknowledgedWithheld(),
         status.account().pendingByCollection(),
+        neighbours.find(state),
         null);
   }
 
@@ -315,7 +319,8 @@ final class Reporter {
         MemberAccount.isOverdue(report.backlogAge()),
         MemberAccount.isOverdue(account.behind()),
         account.source(),
-        account.hubsBehind());
+        account.hubsBehind(),
+        account.revokedNeighbours());
   }
 
   /**

@@ -30,6 +30,7 @@ public record FleetStore(Database database) {
     DEPARTURE('l'),
     EXAMINED('e'),
     MARK('n'),
+    SUPPLIED('u'),
     INVITATION('i');
 
     private final char letter;

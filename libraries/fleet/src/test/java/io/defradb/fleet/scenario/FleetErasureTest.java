@@ -428,6 +428,36 @@ class FleetErasureTest {
     assertNamed(order, "north", "neighbour");
   }
 
+  @Test
+  void givenAnOfflineDeviceThatHasSuppliedARevokedNeighbour_whenItIsRevokedToo_thenBothAreNamed() {
+    SimulatedMember neighbour = fleet.join("neighbour", "", Map.of("site", "north"));
+    SimulatedMember stranger = fleet.join("stranger", "", Map.of("site", "north"));
+    fleet.run(Duration.ofSeconds(20));
+    stranger.kill();
+    fleet.run(Duration.ofSeconds(20));
+    List.of(north, neighbour).forEach(SimulatedMember::kill);
+    List.of("neighbour", "stranger").forEach(name -> hub.fleet().revoke(name, true));
+    fleet.run(Duration.ofSeconds(20));
+    List.of(hub, otherHub).forEach(SimulatedMember::kill);
+    List.of(north, neighbour).forEach(SimulatedMember::start);
+    CompletableFuture<?> met = north.host().connect(neighbour.addresses()).toCompletableFuture();
+    fleet.await("the devices have met", met::isDone);
+    DocId bob = createBob(north);
+    neighbour.replication().sync("Customer", List.of(bob.text()), Duration.ofSeconds(5));
+    fleet.await("the neighbour has both", () -> count(neighbour) == 2);
+    neighbour.kill();
+    List.of(hub, otherHub).forEach(SimulatedMember::start);
+    fleet.await("both hubs have both", () -> count(hub) + count(otherHub) == 4);
+    fleet.run(Duration.ofSeconds(20));
+    north.kill();
+
+    String order = erase(hub, bob);
+    hub.fleet().revoke("north", true);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(order, "north", "neighbour");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void givenAKeyThatOnlyARevokedHubHas_whenAHubOrALaterDeviceCreatesIt_thenThatHubIsNamed(

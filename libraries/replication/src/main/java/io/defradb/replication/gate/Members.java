@@ -53,9 +53,13 @@ public interface Members {
     return true;
   }
 
-  /** On a hub, returns the IDs of the hubs that were revoked at or after a log position. */
-  default Set<String> hubsGoneSince(long seq) {
-    return Set.of();
+  /**
+   * On a hub, returns whether a revoked member may have passed documents to another member that has
+   * left. A hub counts if it was revoked at or after a log position, and a device if it has
+   * reported a contact.
+   */
+  default boolean mayHaveSupplied(String source, String receiver, long seq) {
+    return false;
   }
 
   /**

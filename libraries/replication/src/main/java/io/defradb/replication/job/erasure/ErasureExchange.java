@@ -259,8 +259,8 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   }
 
   @Override
-  public Set<String> hubsGoneSince(long seq) {
-    return views.rules().members().hubsGoneSince(seq);
+  public boolean mayHaveSupplied(String source, String receiver, long seq) {
+    return views.rules().members().mayHaveSupplied(source, receiver, seq);
   }
 
   @Override
