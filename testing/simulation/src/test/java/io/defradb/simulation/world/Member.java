@@ -471,9 +471,12 @@ public final class Member {
   /** Returns whether the running node has merged a summary in place of a document's commits. */
   public boolean isSummarized(Type type, DocId docId) {
     try (Transaction transaction = node.replica().database().begin(true)) {
-      String collectionId = transaction.catalog().requireByName(type.name).collectionId();
-      HistoryCut cut = transaction.markers().of(collectionId, docId).cut();
-      return cut != null && cut.isSummarized();
+      return transaction
+          .catalog()
+          .activeByName(type.name)
+          .map(it -> transaction.markers().of(it.collectionId(), docId).cut())
+          .filter(HistoryCut::isSummarized)
+          .isPresent();
     }
   }
 
