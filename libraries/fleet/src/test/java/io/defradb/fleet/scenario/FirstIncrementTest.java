@@ -8,6 +8,7 @@ import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.replication.Warning;
 import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,37 @@ class FirstIncrementTest {
     assertThat(hub.replication().warnings())
         .map(Warning::text)
         .anySatisfy(it -> assertThat(it).contains("equal_document", "count once", "Field: n"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"commit, 5, count once", "field, 10, are added"})
+  void givenEqualDocumentsWithoutAKey_thenTheWarningSaysHowTheirCountersWereMerged(
+      String signatures, long total, String warning) {
+    var plain =
+        new SimulatedFleet(
+            1,
+            """
+            name: plain
+            signatures: %s
+            schema: "type Day { name: String n: Int @crdt(type: pncounter) }"
+            """
+                .formatted(signatures));
+    List<SimulatedMember> devices =
+        List.of(plain.join("one", "", Map.of()), plain.join("two", "", Map.of()));
+    plain.run(Duration.ofSeconds(20));
+
+    devices.forEach(
+        it -> it.replica().create("Day", "{\"name\":\"today\",\"n\":5}", EncryptionChoice.NONE));
+    plain.run(Duration.ofMinutes(1));
+
+    assertThat(plain.hub.replica().state().get("Day"))
+        .extracting(it -> it.get("n").asLong())
+        .containsExactly(total);
+    assertThat(plain.hub.replication().warnings())
+        .singleElement()
+        .extracting(Warning::text)
+        .asString()
+        .contains("equal_document", warning);
   }
 
   private void count(int v) {

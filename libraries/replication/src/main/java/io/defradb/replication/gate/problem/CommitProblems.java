@@ -247,8 +247,11 @@ public record CommitProblems(
                   ? "a document with this key was created on another node, too: they are one"
                       + " document, and their fields are merged"
                   : "a document with equal values was created on another node: they are one"
-                      + " document, and their counters are added. Give documents a field that tells"
-                      + " them apart"));
+                      + " document, and "
+                      + (sharesCounter(history.get(0))
+                          ? "the initial values of their counters count once"
+                          : "their counters are added")
+                      + ". Give documents a field that tells them apart"));
     }
   }
 
@@ -370,6 +373,17 @@ public record CommitProblems(
           ? history.get(1).fields()
           : List.of();
     }
+  }
+
+  /** Returns whether another creation has the same block for a counter, so that it counts once. */
+  private boolean sharesCounter(LogEntry creation) {
+    CommitReader commits = transaction.commits();
+    return commits.block(Objects.requireNonNull(creation.cid())).stream()
+        .flatMap(block -> block.links().stream())
+        .filter(
+            link -> collection.field(link.name()).filter(it -> it.crdt().isCounter()).isPresent())
+        .flatMap(link -> commits.entry(link.cid()).stream())
+        .anyMatch(first -> first.seq() != creation.seq());
   }
 
   private Problem problem(
