@@ -314,6 +314,19 @@ class ReplacedDeviceTest {
   }
 
   @Test
+  void givenADocumentThatHasLeftTheFilter_whenItIsInherited_thenTheMoveArrivesBeforeAnyCheck() {
+    apply(hub, YAML.replace("up}", "both, filter: 'state != \"retired\"'}"));
+    SimulatedMember old = fleet.join("pump", "", Map.of());
+    fleet.run(Duration.ofMinutes(1));
+    update(hub, run(old), "retired");
+
+    SimulatedMember device = fleet.replace(hub, old);
+    fleet.run(Duration.ofSeconds(5));
+
+    assertThat(pumps(device)).containsExactly("retired 21");
+  }
+
+  @Test
   void givenLateCommitsOfThePredecessorInADocumentThatHasLeftTheFilter_thenTheMoveArrivesToo() {
     apply(hub, YAML.replace("up}", "both, filter: 'state != \"retired\"'}"));
     SimulatedMember second = fleet.joinHub("hub-b");

@@ -9,17 +9,20 @@ import io.defradb.db.log.Origin;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
+import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.gate.reader.SentPage;
 import io.defradb.replication.job.replicator.Replicators;
-import io.defradb.replication.protocol.headexchange.DocumentFetcher;
+import io.defradb.replication.job.retention.FetchFilter;
+import io.defradb.replication.job.retention.MissedDepartures;
 import io.defradb.replication.protocol.rights.RightsExchange;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
@@ -46,7 +49,7 @@ import org.slf4j.Logger;
 public record CommitReturn(
     Database database,
     Views views,
-    DocumentFetcher fetcher,
+    FetchFilter fetcher,
     RightsExchange rights,
     Replicators replicators,
     LostWrites lostWrites,
@@ -202,7 +205,21 @@ public record CommitReturn(
                       .toList());
               return hasAll;
             },
-            workers);
+            workers)
+        .thenCompose(
+            hasAll -> fetchDepartures(peer, collection, inherited).thenApply(done -> hasAll));
+  }
+
+  /** Updates the returned documents that have left the flow since. A check covers a failure. */
+  private CompletionStage<Void> fetchDepartures(
+      PeerId peer, CollectionVersion collection, List<SentCommit> returned) {
+    String flow =
+        views.rules().flows().flow(peer, collection).map(FlowSettings.Flow::received).orElse("");
+    List<DocId> docIds =
+        returned.stream().flatMap(it -> Stream.ofNullable(it.docId())).distinct().toList();
+    return new MissedDepartures(fetcher.returns(), collection)
+        .fetch(docIds, new PeerAddresses(peer, List.of()), flow)
+        .exceptionallyAsync(failure -> null, workers);
   }
 
   private boolean fetched(

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Fetches the commits with which documents have left a device's flow while they were evicted. The
+ * Fetches the commits with which documents have left a device's flow while it lacked them. The
  * device ignores such a commit at that time, so the document would return as a part of the flow.
  */
 public record MissedDepartures(DocumentReturns returns, CollectionVersion collection) {
@@ -36,10 +36,19 @@ public record MissedDepartures(DocumentReturns returns, CollectionVersion collec
         : fetch(docIds, keepers.get(0));
   }
 
-  /** Updates the stored ones among some documents from a hub. Reads the store. */
+  /** Updates documents from a hub, by the flow that retention has recorded. */
   CompletionStage<Void> fetch(List<DocId> docIds, PeerAddresses hub) {
     String flow =
         returns.database().read(it -> new RetentionRecords(it, collection).readable()).orElse("");
+    return fetch(docIds, hub, flow);
+  }
+
+  /**
+   * Updates the stored ones among some documents from a hub. Reads the store.
+   *
+   * @param flow the filter of the documents that the hub sends; empty = none
+   */
+  public CompletionStage<Void> fetch(List<DocId> docIds, PeerAddresses hub, String flow) {
     List<DocId> stored = new ArrayList<>(docIds);
     stored.removeAll(Set.copyOf(returns.absent(collection, docIds)));
     if (flow.isEmpty() || flow.equals(Sharing.UNFILTERED) || stored.isEmpty()) {
