@@ -77,6 +77,11 @@ public interface ErasurePeers {
     return Set.of();
   }
 
+  /** Returns whether this node is a fleet's only hub, and a restore may have removed members. */
+  default boolean mayLackMembers() {
+    return false;
+  }
+
   default boolean isConnected(String peerId) {
     return false;
   }

@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Derives the status of orders from their receipts and from the known nodes. Not thread-safe. */
 final class StatusReader {
+  private static final String UNKNOWN_MEMBERS =
+      "this hub was restored, so it cannot name a device that has joined after the backup and has not connected since. Compare `defradb fleet status` with your list of devices";
+
   private final Transaction transaction;
   private final ErasureRecords records;
   private final ErasurePeers peers;
@@ -56,7 +59,12 @@ final class StatusReader {
         own == null || records.isWaiting(id)
             ? new Node(peers.self(), "this node", State.PENDING, null, blockingReason)
             : confirmed(peers.self(), "this node", own, signer);
-    nodes.add(isForAnotherCollection(order) ? withoutEffect(self, order) : self);
+    if (isForAnotherCollection(order)) {
+      self = withDetail(self, withoutEffect(order));
+    } else if (self.detail().isEmpty() && peers.mayLackMembers()) {
+      self = withDetail(self, UNKNOWN_MEMBERS);
+    }
+    nodes.add(self);
     long appliedSeq = records.appliedSeq(id).orElse(Long.MAX_VALUE);
     for (ErasurePeers.Node node : others(stored, own, receipts)) {
       Receipt receipt = receipts.get(node.peerId());
@@ -93,12 +101,14 @@ final class StatusReader {
         .isPresent();
   }
 
-  private static Node withoutEffect(Node self, ErasureOrder order) {
-    String detail =
-        "its collection "
-            + order.collection()
-            + " has another ID than the order's, so documents that were moved or imported into it"
-            + " have other DocIDs, and stay. Erase them by a filter";
+  private static String withoutEffect(ErasureOrder order) {
+    return "its collection "
+        + order.collection()
+        + " has another ID than the order's, so documents that were moved or imported into it"
+        + " have other DocIDs, and stay. Erase them by a filter";
+  }
+
+  private static Node withDetail(Node self, String detail) {
     return new Node(self.peerId(), self.name(), self.state(), self.time(), detail);
   }
 

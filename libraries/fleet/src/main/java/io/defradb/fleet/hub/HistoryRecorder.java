@@ -33,6 +33,7 @@ public final class HistoryRecorder {
   private final FleetRecords records;
   private final Registry registry;
   private final FleetStore store;
+  private final RestoreGap gap;
   private final Queue<FleetState> states = new ArrayBlockingQueue<>(STATES_MAX);
   private final Map<PeerId, Long> leftSeqs = new ConcurrentHashMap<>();
   private @Nullable FleetState recorded;
@@ -41,6 +42,7 @@ public final class HistoryRecorder {
     this.records = records;
     this.registry = registry;
     this.store = store;
+    this.gap = new RestoreGap(records.state().filter(FleetState::isHub), registry, store);
     store
         .list(FleetStore.Table.DEPARTURE)
         .forEach(fields -> leftSeqs.put(fields.peer("peer"), fields.number("seq")));
@@ -52,6 +54,10 @@ public final class HistoryRecorder {
   /** Returns the last entry of this hub's log whose document a member can have got from it. */
   public long leftSeq(PeerId peer) {
     return leftSeqs.getOrDefault(peer, Long.MAX_VALUE);
+  }
+
+  public RestoreGap gap() {
+    return gap;
   }
 
   /** Runs a revocation at this hub, and records it. */

@@ -200,6 +200,12 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   }
 
   @Override
+  public boolean mayLackMembers() {
+    return histories.gap().exists()
+        && records.state().filter(state -> state.charter().hubs().size() == 1).isPresent();
+  }
+
+  @Override
   public Set<String> revokedWriters(CollectionVersion collection, long seq) {
     FleetState state = records.state().filter(FleetState::isHub).orElse(null);
     if (state == null) {

@@ -90,7 +90,7 @@ final class PossibleHolders {
         .anyMatch(it -> it.signers().contains(did) || it.senders().contains(peer.toString()))) {
       return true;
     }
-    if (!history.isComplete(state.descriptionNumber())) {
+    if (!history.isComplete(state.descriptionNumber()) || recorder.gap().hides(peer)) {
       return traces.documents().stream().anyMatch(document -> existedBefore(document, peer));
     }
     return grants(history)

@@ -9,8 +9,6 @@ import io.defradb.db.account.NewestCommit;
 import io.defradb.db.account.PendingDocuments;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.ReportMark;
@@ -53,23 +51,19 @@ final class RestoredAccount implements ReportMarks {
       return report;
     }
     List<NewestCommit> commits = accounting.newestUndelivered();
-    try {
-      advance(number + 1); // this also syncs the commits, so a power cut cannot take them
-    } catch (DefraException failure) {
-      if (failure.code() != ErrorCode.STORAGE_FULL) { // the hub must learn of a full disk
-        throw failure;
-      }
+    long next = number + 1;
+    // This also syncs the commits, so a power cut cannot take them. The hub must learn of a full
+    // disk.
+    if (store.writeUnlessFull(toChanges(next))) {
+      number = next;
     }
     return report.with(
         report.problems(), report.notes(), account.with(new ReportMark(number, commits)));
   }
 
-  private void advance(long next) {
-    store.write(
-        List.of(
-            new FleetStore.Change(
-                FleetStore.Table.MARK, Bytes.EMPTY, new Fields().put("n", next))));
-    number = next;
+  private static List<FleetStore.Change> toChanges(long next) {
+    return List.of(
+        new FleetStore.Change(FleetStore.Table.MARK, Bytes.EMPTY, new Fields().put("n", next)));
   }
 
   @Override
@@ -88,7 +82,8 @@ final class RestoredAccount implements ReportMarks {
               .forEach(entry -> keep(entry, now, new AccountStore(transaction)));
           lost.forEach(commit -> recordLoss(commit, last, now, transaction));
         });
-    advance(mark.number());
+    store.write(toChanges(mark.number()));
+    number = mark.number();
   }
 
   /** Adds the documents of a lost entry that the restored entry lacks. */

@@ -1,8 +1,6 @@
 package io.defradb.fleet.service;
 
 import io.defradb.db.erasure.PeerRecords;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.state.FleetState;
@@ -50,12 +48,8 @@ final class SuppliedNeighbours {
   private void add(PeerId peer) {
     found.add(peer);
     Fields fields = new Fields().put("peer", peer);
-    try {
-      store.write(List.of(new FleetStore.Change(FleetStore.Table.SUPPLIED, peer.bytes(), fields)));
-    } catch (DefraException failure) {
-      if (failure.code() != ErrorCode.STORAGE_FULL) { // the hub must learn of a full disk
-        throw failure;
-      }
-    }
+    // The hub must get a report from a device with a full disk, too.
+    store.writeUnlessFull(
+        List.of(new FleetStore.Change(FleetStore.Table.SUPPLIED, peer.bytes(), fields)));
   }
 }

@@ -4,6 +4,8 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.multiformats.Bytes;
 import java.nio.ByteBuffer;
@@ -31,6 +33,7 @@ public record FleetStore(Database database) {
     EXAMINED('e'),
     MARK('n'),
     SUPPLIED('u'),
+    RESTORED('b'),
     INVITATION('i');
 
     private final char letter;
@@ -70,6 +73,19 @@ public record FleetStore(Database database) {
     }
     if (changes.stream().anyMatch(change -> change.table != Table.MEMBER)) {
       database.sync();
+    }
+  }
+
+  /** Applies changes like {@link #write}, and returns false if the disk is full. */
+  public boolean writeUnlessFull(List<Change> changes) {
+    try {
+      write(changes);
+      return true;
+    } catch (DefraException failure) {
+      if (failure.code() != ErrorCode.STORAGE_FULL) {
+        throw failure;
+      }
+      return false;
     }
   }
 

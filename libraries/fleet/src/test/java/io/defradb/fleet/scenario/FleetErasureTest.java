@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.db.erasure.ErasureStatus;
 import io.defradb.db.erasure.ErasureStatus.State;
+import io.defradb.db.erasure.PeerRecords;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.FleetCheck;
@@ -577,6 +579,38 @@ class FleetErasureTest {
     assertThat(hub.erasures().status(order).nodes())
         .extracting(ErasureStatus.Node::name)
         .contains("stolen");
+  }
+
+  @Test
+  void givenARestoredHubThatHasForgottenLabels_thenItNamesTheDevicesThatHaveNotReportedSince() {
+    otherHub.kill();
+    hub.fleet().revoke("hub-b", true, Confirmation.GIVEN);
+    fleet.join("south", "", Map.of("site", "south"));
+    SimulatedMember west = fleet.join("west", "", Map.of("site", "west"));
+    fleet.run(Duration.ofSeconds(20));
+    hub.replica().database().sync();
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    hub.fleet()
+        .change(
+            new MemberChange("west", "", Map.of("site", "north"), Set.of()), Confirmation.GIVEN);
+    fleet.await("it has the document", () -> count(west) == 1);
+    List.of(west, hub).forEach(SimulatedMember::kill);
+    hub.disk().restore(copy);
+    hub.start();
+    ConflictRetry.OWN.commit(
+        hub.replica().database(), it -> new PeerRecords(it.local()).setRestored(true));
+    hub.kill();
+    hub.start();
+    fleet.run(Duration.ofMinutes(2));
+
+    String order = erase(hub);
+    fleet.run(Duration.ofSeconds(20));
+
+    List<ErasureStatus.Node> nodes = hub.erasures().status(order).nodes();
+    assertThat(nodes)
+        .extracting(ErasureStatus.Node::name)
+        .containsExactlyInAnyOrder("this node", "hub-b", "north", "west");
+    assertThat(nodes.get(0).detail()).contains("has joined after the backup");
   }
 
   @Test

@@ -62,6 +62,11 @@ public interface Members {
     return false;
   }
 
+  /** Returns whether this node is a fleet's only hub, and a restore may have removed members. */
+  default boolean mayLackMembers() {
+    return false;
+  }
+
   /**
    * On a hub, returns the IDs of the revoked devices that may keep any key of a collection, because
    * they have reported undelivered documents of it, or have left at or after a log position with an

@@ -269,6 +269,11 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
   }
 
   @Override
+  public boolean mayLackMembers() {
+    return views.rules().members().mayLackMembers();
+  }
+
+  @Override
   public String self() {
     return host.id().toString();
   }
