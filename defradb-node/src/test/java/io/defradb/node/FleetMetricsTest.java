@@ -123,6 +123,7 @@ class FleetMetricsTest {
             List.of(),
             0,
             List.of(),
+            false,
             List.of(),
             null);
 

@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param acknowledgedWithheld the documents that are still withheld after an acknowledgement
  * @param pending its backlog by collection, as far as it was examined and has fitted into the
  *     report
+ * @param isUnchecked whether the backlog may be incomplete, because the member has not found out
+ *     yet which acknowledged commits a new or restored hub lacks
  * @param revokedNeighbours the peer IDs of the revoked devices that may have fetched undelivered
  *     changes from a device. A report has up to {@link #NEIGHBOURS_MAX}
  * @param mark {@code null} unless a device has sent the report, and has undelivered writes
@@ -40,6 +42,7 @@ public record MemberAccount(
     List<String> hubsBehind,
     long acknowledgedWithheld,
     List<PendingDocuments> pending,
+    boolean isUnchecked,
     List<String> revokedNeighbours,
     @Nullable ReportMark mark) {
   /** A change that has waited for longer is overdue. */
@@ -93,6 +96,7 @@ public record MemberAccount(
         hubsBehind,
         acknowledgedWithheld,
         pending,
+        isUnchecked,
         revokedNeighbours,
         mark);
   }
@@ -109,6 +113,7 @@ public record MemberAccount(
         hubsBehind,
         acknowledgedWithheld,
         pending,
+        isUnchecked,
         revokedNeighbours,
         other);
   }

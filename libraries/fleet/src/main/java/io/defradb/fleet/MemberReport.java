@@ -69,6 +69,11 @@ public record MemberReport(
         null);
   }
 
+  /** Returns whether the backlog is empty, and the member has checked what its hub lacks. */
+  public boolean hasDelivered() {
+    return backlog == 0 && (account == null || !account.isUnchecked());
+  }
+
   /** Returns a report with the same figures. */
   public MemberReport with(
       List<String> otherProblems, List<String> otherNotes, MemberAccount otherAccount) {

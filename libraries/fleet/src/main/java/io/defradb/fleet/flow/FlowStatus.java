@@ -11,6 +11,7 @@ import java.util.List;
  *
  * @param connected the hubs to which a link is up
  * @param isCaughtUp whether a link is up, and all known changes of the linked hubs were received
+ * @param isChecked whether a link is up, and everything that the linked hubs lack is in the account
  * @param account the accepted writes that are not delivered; pending are those that no hub has
  * @param rejectedCommits the member's own commits that a hub rejects
  * @param problems the current problems, which name hubs by their peer IDs
@@ -19,6 +20,7 @@ import java.util.List;
 public record FlowStatus(
     List<PeerId> connected,
     boolean isCaughtUp,
+    boolean isChecked,
     Account account,
     long rejectedCommits,
     List<SyncProblem> problems,

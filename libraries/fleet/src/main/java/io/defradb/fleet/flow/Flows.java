@@ -85,9 +85,11 @@ public final class Flows implements AutoCloseable {
       FlowPlan plan,
       List<HubLink> open,
       boolean isCaughtUp,
+      boolean isChecked,
       Duration lag,
       List<SyncProblem> problems) {
-    static final Links NONE = new Links(FlowPlan.NONE, List.of(), false, Duration.ZERO, List.of());
+    static final Links NONE =
+        new Links(FlowPlan.NONE, List.of(), false, false, Duration.ZERO, List.of());
 
     List<PeerId> connected() {
       return open.stream().map(link -> link.connection().remotePeer()).toList();
@@ -209,6 +211,7 @@ public final class Flows implements AutoCloseable {
             plan,
             sessions.stream().map(HubSession::link).toList(),
             !sessions.isEmpty() && sessions.stream().allMatch(HubSession::isCaughtUp),
+            !sessions.isEmpty() && sessions.stream().allMatch(HubSession::isChecked),
             sessions.stream().map(HubSession::lag).findFirst().orElse(Duration.ZERO),
             selectors.values().stream().flatMap(selector -> selector.problems().stream()).toList());
     if (links.isCaughtUp) {
@@ -261,6 +264,7 @@ public final class Flows implements AutoCloseable {
     return new FlowStatus(
         now.connected(),
         now.isCaughtUp && now.plan.equals(current),
+        now.isChecked,
         account,
         account.unconfirmed() > 0 ? rejected : 0,
         problems,

@@ -148,6 +148,11 @@ final class HubSession implements FollowerListener {
     return watch.stalls();
   }
 
+  /** See {@link DeliveryCheck#isComplete}. */
+  boolean isChecked() {
+    return delivery.isComplete();
+  }
+
   boolean isCaughtUp() {
     return isCaughtUp
         && delivery.isComplete()

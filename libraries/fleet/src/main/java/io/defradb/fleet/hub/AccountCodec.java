@@ -62,6 +62,7 @@ final class AccountCodec {
             "g",
             unlessEmpty(
                 account.revokedNeighbours().stream().limit(MemberAccount.NEIGHBOURS_MAX).toList()))
+        .put("u", account.isUnchecked() ? true : null)
         .put("m", mark == null ? null : mark.number())
         .put(
             "N",
@@ -122,6 +123,7 @@ final class AccountCodec {
             .limit(PENDING_MAX)
             .map(AccountCodec::decodePending)
             .toList(),
+        fields.has("u"),
         labels(fields, "g", MemberAccount.NEIGHBOURS_MAX),
         fields.has("m")
             ? new ReportMark(

@@ -62,7 +62,7 @@ record RevokedWriters(FleetState state, Registry registry, CollectionVersion col
         && contact(revocation.peer())
             .filter(contact -> !contact.reported().isBefore(time.minus(REPORT_AGE_MAX)))
             .map(Contact::report)
-            .filter(report -> report.backlog() == 0)
+            .filter(MemberReport::hasDelivered)
             .map(MemberReport::account)
             .filter(account -> account.countWithheld() == 0)
             .isPresent();

@@ -178,6 +178,7 @@ final class Reporter {
         hubsBehind.stream().map(PeerId::toString).toList(),
         status.account().acknowledgedWithheld(),
         status.account().pendingByCollection(),
+        !status.isChecked(),
         neighbours.find(state),
         null);
   }
@@ -297,7 +298,7 @@ final class Reporter {
             || !last.problems().equals(next.problems())
             || last.rejectedCommits() != next.rejectedCommits()
             || isStalled(last) != isStalled(next)
-            || (last.backlog() > 0 && next.backlog() == 0)
+            || (!last.hasDelivered() && next.hasDelivered())
             || !outline(last).equals(outline(next));
     MemberAccount before = Objects.requireNonNull(last.account());
     MemberAccount now = Objects.requireNonNull(next.account());

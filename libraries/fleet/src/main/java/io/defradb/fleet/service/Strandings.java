@@ -196,6 +196,11 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
           new Stranding(name, Reporter.isStalled(report), report.backlog(), text + effect));
     }
     boolean isHere = member.membership.sessions().isConnected(affected.peer());
+    if (report != null && isHere && !report.hasDelivered()) {
+      String text =
+          " is still checking which of its commits a hub lacks, so its backlog is unknown. ";
+      return Optional.of(new Stranding(name, false, 0, name + text + effect));
+    }
     if (report != null && !isUnanswered && isHere) {
       return Optional.empty();
     }
@@ -272,7 +277,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
     if (report.equals(asked.get(peer))) {
       return false;
     }
-    if (asked.remove(peer) != null && report.filter(it -> it.backlog() == 0).isPresent()) {
+    if (asked.remove(peer) != null && report.filter(MemberReport::hasDelivered).isPresent()) {
       return true;
     }
     if (member.exchange.requestReport(peer)) {

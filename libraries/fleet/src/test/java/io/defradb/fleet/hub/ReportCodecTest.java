@@ -19,7 +19,18 @@ class ReportCodecTest {
   private static MemberReport report(List<String> problems, List<AccountEntry> entries) {
     var account =
         new MemberAccount(
-            entries, List.of(), 0, 0, Duration.ZERO, "", List.of(), 0, List.of(), List.of(), null);
+            entries,
+            List.of(),
+            0,
+            0,
+            Duration.ZERO,
+            "",
+            List.of(),
+            0,
+            List.of(),
+            false,
+            List.of(),
+            null);
     return new MemberReport(
         "1", 1, "", 0, Duration.ZERO, -1, 0, 0, 0, problems, List.of(), account);
   }

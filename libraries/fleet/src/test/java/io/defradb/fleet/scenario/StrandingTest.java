@@ -18,11 +18,13 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.MemberChange;
+import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.Stranding;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -211,6 +213,33 @@ class StrandingTest {
     assertThat(find(hub, "pump").orElseThrow().state()).isEqualTo(State.OK);
 
     assertStrands(() -> hub.fleet().revoke("pump", true), "pump withholds undelivered changes");
+  }
+
+  @Test
+  void givenARestoredHub_whenADeviceReturns_thenItsBacklogIsUnknownUntilItHasCheckedTheHub() {
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    fleet.run(Duration.ofMinutes(1));
+    hub.replica().database().sync();
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    IntStream.range(0, 50).forEach(value -> write(pump, "north", value));
+    fleet.run(Duration.ofMinutes(1));
+    var written = hub.replica().state();
+    List.of(pump, hub).forEach(SimulatedMember::kill);
+    hub.disk().restore(copy);
+    hub.start();
+    MemberReport old = find(hub, "pump").orElseThrow().report();
+    fleet.network.delay(Duration.ofMillis(200), Duration.ofMillis(200));
+    pump.start();
+    for (int i = 0; i < 1_000 && old.equals(find(hub, "pump").orElseThrow().report()); i++) {
+      fleet.run(Duration.ofMillis(20));
+    }
+
+    assertStrands(
+        () -> hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_POSSIBLE),
+        "is still checking");
+    fleet.await("it has delivered", () -> find(hub, "pump").orElseThrow().report().hasDelivered());
+    assertThat(hub.fleet().revoke("pump", true, Confirmation.REQUIRED_IF_POSSIBLE)).isEmpty();
+    assertThat(hub.replica().state()).isEqualTo(written);
   }
 
   @Test
