@@ -264,11 +264,19 @@ public final class Flows implements AutoCloseable {
     return new FlowStatus(
         now.connected(),
         now.isCaughtUp && now.plan.equals(current),
-        now.isChecked,
+        now.isChecked && !awaitsLink(current, now),
         account,
         account.unconfirmed() > 0 ? rejected : 0,
         problems,
         warnings);
+  }
+
+  /** Returns whether this hub has a connection to another hub, and no link over it yet. */
+  private boolean awaitsLink(FlowPlan current, Links now) {
+    return current.linksAll()
+        && current.hubs().stream()
+            .map(PeerAddresses::id)
+            .anyMatch(hub -> services.host().isConnected(hub) && !now.connected().contains(hub));
   }
 
   /**
