@@ -10,6 +10,7 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
 import io.defradb.fleet.FleetCheck;
+import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.fleet.testing.SimulatedFleet;
@@ -116,6 +117,24 @@ class RemovalAtHubTest {
     fleet.run(Duration.ofSeconds(5));
 
     assertThat(entries(device)).containsExactly("keeper_lost 1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAFlowInBothDirections_whenOneSideTruncates_thenTheDocumentsReturnBeforeTheyAreOverdue(
+      boolean isHub) {
+    var fleet =
+        new SimulatedFleet(1, TWO_HUBS.replace("up}", "both, filter: 'name != \"z\"'}"), true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    create(device, "a");
+    fleet.run(SETTLING);
+    SimulatedMember truncated = isHub ? fleet.hub : device;
+
+    truncate(truncated);
+    assertThat(readings(truncated)).isEmpty();
+    fleet.run(MemberAccount.OVERDUE);
+
+    assertThat(readings(truncated)).hasSize(1);
   }
 
   @Test

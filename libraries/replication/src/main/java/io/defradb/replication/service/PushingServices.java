@@ -152,7 +152,7 @@ final class PushingServices implements AutoCloseable {
         new KeeperServer(
             new KeeperReader(retention.keeper(), context.clock()),
             receiving.returns.fetcher(),
-            audit::requestProbe);
+            audit::noteRemoval);
     List.of(clones, new PullServer(changes), keeper, erasure.server())
         .forEach(transport.protocols::serve);
   }

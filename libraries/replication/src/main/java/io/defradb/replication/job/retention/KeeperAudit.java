@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -61,6 +62,8 @@ public final class KeeperAudit implements ConnectionListener {
 
   /** Whether this node has no keeper, so that connections are no reason to run. */
   private volatile boolean isIdle;
+
+  private volatile Consumer<PeerId> onRemoval = peer -> {};
 
   public KeeperAudit(Host host, Database database, Scheduler scheduler) {
     this.host = host;
@@ -149,8 +152,22 @@ public final class KeeperAudit implements ConnectionListener {
     }
   }
 
+  /**
+   * Sets the listener for each connected peer after a truncation or a drop on either side. It must
+   * not block.
+   */
+  public void onRemoval(Consumer<PeerId> listener) {
+    onRemoval = listener;
+  }
+
+  /** Handles a peer's notice of a truncation or a drop. Does not block. */
+  public void noteRemoval(PeerId peer) {
+    requestProbe(peer);
+    onRemoval.accept(peer);
+  }
+
   /** Asks a peer whether its confirmations hold, if it is a keeper. Does not block. */
-  public void requestProbe(PeerId peer) {
+  private void requestProbe(PeerId peer) {
     if (!isIdle) {
       arrived.add(peer);
       task.requestUrgently(Duration.ZERO);
@@ -166,6 +183,7 @@ public final class KeeperAudit implements ConnectionListener {
     for (PeerId peer : host.connectedPeers()) {
       if (host.peers().protocols(peer).contains(KeeperRequest.PROTOCOL)) {
         var unused = client.send(new PeerAddresses(peer, List.of()), new KeeperRequest.Notice());
+        onRemoval.accept(peer);
       }
     }
   }
