@@ -37,7 +37,7 @@ final class CheckingServices {
     transport.protocols.serve(checks.server());
     selfChecks = new SelfChecks(parts, context.scheduler());
     pushing.recovery.onFetched(selfChecks::checkSoon);
-    pushing.audit.onRemoval(selfChecks::checkSoon);
+    pushing.audit.onRemoval(selfChecks::checkAfterRemoval);
     selfChecks.start();
   }
 }

@@ -144,6 +144,13 @@ public final class SelfChecks implements ConnectionListener {
     task.request(pause);
   }
 
+  /** Brings the check of flows forward, because one side has truncated or dropped a collection. */
+  public void checkAfterRemoval(PeerId peer) {
+    if (context.rules().flows().hasFlows()) {
+      checkSoon(peer);
+    }
+  }
+
   /** Brings a check forward, because a withheld write may hide a change that a peer has sent. */
   public synchronized void checkAfterConflict(PeerId peer) {
     Long last = conflictNanos.get(peer);
