@@ -252,4 +252,14 @@ public final class Registry {
         .map(revocation -> revocation.value().peer())
         .filter(peer -> state.isRevoked(peer) && find(peer).isEmpty());
   }
+
+  /**
+   * Returns whether a member other than a device has left. A restored hub can get the charter back
+   * without the revocation, and then knows the former hub only by its history.
+   */
+  public boolean mayHaveLostHub(FleetState state) {
+    return formerHubs(state).findAny().isPresent()
+        || histories.keySet().stream()
+            .anyMatch(peer -> hasLeft(state, peer) && find(peer).isEmpty());
+  }
 }

@@ -113,12 +113,12 @@ public record Membership(
 
   /**
    * Returns the highest number of a description that this hub or one of its devices follows. A
-   * rival of this hub's description counts as its successor. Devices count only after a hub was
-   * revoked, because this hub gets all other descriptions.
+   * rival of this hub's description counts as its successor. Devices count only after a hub has
+   * left, because this hub gets all other descriptions.
    */
   public long highestDescriptionNumber(FleetState state) {
     long own = state.descriptionNumber();
-    if (registry.formerHubs(state).findAny().isEmpty()) {
+    if (!registry.mayHaveLostHub(state)) {
       return own;
     }
     return registry.all().stream()

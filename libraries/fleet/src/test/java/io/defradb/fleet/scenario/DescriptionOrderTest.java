@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the file which was applied last stays in force, or that the status says why not. */
 class DescriptionOrderTest {
@@ -243,8 +244,10 @@ class DescriptionOrderTest {
     assertThat(report(pump).description()).isEqualTo(4);
   }
 
-  @Test
-  void givenADescriptionOfADeadHubOnADevice_whenTheUnchangedFileIsApplied_thenItReplacesThatOne() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenADescriptionOfADeadHubOnADevice_whenTheUnchangedFileIsApplied_thenItReplacesThatOne(
+      boolean isRevocationLost) {
     SimulatedMember dead = fleet.joinHub("hub-b");
     SimulatedMember pump = fleet.join("pump", "", Map.of());
     hub.kill();
@@ -254,6 +257,12 @@ class DescriptionOrderTest {
     pump.kill();
     hub.start();
     hub.fleet().revoke("hub-b", true, Confirmation.GIVEN);
+    if (isRevocationLost) { // a restored hub can get only the charter back
+      var removal = new FleetStore.Change(FleetStore.Table.REVOCATION, dead.id().bytes(), null);
+      new FleetStore(hub.replica().database()).write(List.of(removal));
+      hub.kill();
+      hub.start();
+    }
     pump.start();
     fleet.run(Duration.ofSeconds(30));
 
