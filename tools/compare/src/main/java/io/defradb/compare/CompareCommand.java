@@ -40,7 +40,7 @@ import picocli.CommandLine.Option;
       "0:Every row is right.",
       "1:Rows are missing, stale or surplus.",
       "2:The comparison has failed.",
-      "3:No row is known to be wrong, but some cannot be verified."
+      "3:No row is known to be wrong, but some rows or hubs cannot be verified."
     })
 public final class CompareCommand implements Callable<Integer> {
   private static final int FAILED = Result.Status.FAILED.exitCode();
@@ -234,7 +234,7 @@ public final class CompareCommand implements Callable<Integer> {
         }
       }
     }
-    return new Report(results, notes, "");
+    return new Report(results, notes, !nodes.silentHubs().isEmpty(), "");
   }
 
   private Map<String, String> overrides(boolean areOfIceberg) {

@@ -45,7 +45,7 @@ final class Metrics implements AutoCloseable {
             results.put(collection, ofHubs);
           }
         });
-    if (!hasFailure(report.results())) {
+    if (!hasFailure(report.results()) && !report.hasSilentHub()) {
       lastSuccessSeconds = now.getEpochSecond();
     }
   }

@@ -17,12 +17,13 @@ import java.util.StringJoiner;
  * The results of one run, as text and as JSON.
  *
  * @param notes sentences about the hubs and collections that were not compared
+ * @param hasSilentHub whether a hub has not responded. It may have documents that the tables lack
  * @param error why the run has failed as a whole; empty if it has not
  */
-record Report(List<Result> results, List<String> notes, String error) {
+record Report(List<Result> results, List<String> notes, boolean hasSilentHub, String error) {
 
   static Report failed(String error) {
-    return new Report(List.of(), List.of(), error);
+    return new Report(List.of(), List.of(), false, error);
   }
 
   static String word(Enum<?> constant) {
@@ -33,6 +34,7 @@ record Report(List<Result> results, List<String> notes, String error) {
     return results.stream()
         .map(Result::status)
         .max(Comparator.naturalOrder())
+        .map(worst -> worst == Status.EQUAL && hasSilentHub ? Status.UNVERIFIED : worst)
         .orElse(Status.FAILED);
   }
 

@@ -84,7 +84,7 @@ class ChangesUnderWayTest {
 
       pipeline.copy.write(records);
 
-      assertThat(comparison.get().expect(0, "1 newer").text()).contains("does not respond");
+      assertThat(comparison.get().expect(3, "1 newer").text()).contains("does not respond");
     }
   }
 
