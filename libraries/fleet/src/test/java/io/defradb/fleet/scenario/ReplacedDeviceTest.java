@@ -239,8 +239,10 @@ class ReplacedDeviceTest {
                 .toList());
   }
 
-  @Test
-  void givenAHistoryThatTheDeviceMayNotRead_whenItsWriteLoses_thenItsAccountHasTheDocument() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenAHistoryThatTheDeviceMayNotRead_whenItsWriteLoses_thenItsAccountHasTheDocument(
+      boolean isKilled) {
     apply(hub, YAML.replace("up}", "both}"));
     SimulatedMember old = fleet.join("pump", "", Map.of());
     DocId docId = create(hub, "p", "set by the hub");
@@ -249,7 +251,7 @@ class ReplacedDeviceTest {
     awaitPumps(hub, "running 2");
     apply(hub, YAML);
 
-    assertLossIsRecorded(fleet.replace(hub, old), docId);
+    assertLossIsRecorded(fleet.replace(hub, old), docId, isKilled);
   }
 
   @Test
@@ -263,16 +265,22 @@ class ReplacedDeviceTest {
     RetentionNodes.deliver(hub, "Pump");
     fleet.run(Duration.ofMinutes(2));
 
-    assertLossIsRecorded(fleet.replace(hub, old), docId);
+    assertLossIsRecorded(fleet.replace(hub, old), docId, false);
   }
 
-  private void assertLossIsRecorded(SimulatedMember device, DocId docId) {
+  private void assertLossIsRecorded(SimulatedMember device, DocId docId, boolean isKilled) {
     fleet.await("it has joined", () -> device.joined().isDone());
-    fleet.run(Duration.ofSeconds(30));
+    fleet.run(Duration.ofSeconds(35));
     if (pumps(device).isEmpty()) {
       create(device, "p", "alarm");
     } else { // it has the first commits, which a cut leaves
       update(device, docId, "alarm");
+    }
+    if (isKilled) { // after the hub's response, and before the periodic update of the account
+      fleet.run(Duration.ofSeconds(2));
+      assertThat(device.replication().account().isEmpty()).isTrue();
+      device.kill();
+      device.start();
     }
 
     fleet.run(Duration.ofMinutes(3));

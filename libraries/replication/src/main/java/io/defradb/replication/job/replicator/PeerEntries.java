@@ -32,6 +32,8 @@ enum PeerEntries {
   UNAPPLIED('u'),
   /** The listed problems, encoded by {@link ProblemCodec}. */
   PROBLEMS('p'),
+  /** The lost writes that the account has not examined yet, encoded like the problems. */
+  LOST_WRITES('l'),
   /** The filter of a collection's scope; empty if nothing is shared, absent if all is. */
   SCOPES('w');
 

@@ -9,6 +9,7 @@ import io.defradb.replication.gate.problem.ProblemCodec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Persists the problems of one replicator, see {@link PeerEntries}. */
 record ProblemStore(Database database, PeerId peer) {
@@ -23,9 +24,16 @@ record ProblemStore(Database database, PeerId peer) {
     return database.read(transaction -> PeerEntries.UNAPPLIED.count(transaction.local(), peer));
   }
 
-  Map<String, List<Problem>> listed() {
-    return database.read(
-        transaction -> PeerEntries.PROBLEMS.all(transaction.local(), peer, ProblemCodec::decode));
+  /** Returns a list of problems by their names. */
+  Map<String, List<Problem>> read(PeerEntries list) {
+    return database.read(transaction -> list.all(transaction.local(), peer, ProblemCodec::decode));
+  }
+
+  /** Stores lost writes by DocID, unless the replicator was removed. An empty list removes one. */
+  void changeLostWrites(Map<String, List<Problem>> changes) {
+    if (!changes.isEmpty()) {
+      write(local -> put(local, PeerEntries.LOST_WRITES, changes));
+    }
   }
 
   /**
@@ -38,23 +46,32 @@ record ProblemStore(Database database, PeerId peer) {
     if (unapplied.isEmpty() && applied.isEmpty() && listed.isEmpty()) {
       return;
     }
+    write(
+        local -> {
+          PeerEntries.UNAPPLIED.add(local, peer, unapplied);
+          PeerEntries.UNAPPLIED.remove(local, peer, applied);
+          put(local, PeerEntries.PROBLEMS, listed);
+        });
+  }
+
+  private void write(Consumer<LocalState> change) {
     ConflictRetry.OWN.commit(
         database,
         transaction -> {
-          LocalState local = transaction.local();
-          if (ReplicatorStore.read(local, peer) != null) {
-            PeerEntries.UNAPPLIED.add(local, peer, unapplied);
-            PeerEntries.UNAPPLIED.remove(local, peer, applied);
-            listed.forEach((name, problems) -> put(local, name, problems));
+          if (ReplicatorStore.read(transaction.local(), peer) != null) {
+            change.accept(transaction.local());
           }
         });
   }
 
-  private void put(LocalState local, String name, List<Problem> problems) {
-    if (problems.isEmpty()) {
-      PeerEntries.PROBLEMS.remove(local, peer, List.of(name));
-    } else {
-      PeerEntries.PROBLEMS.put(local, peer, name, ProblemCodec.encode(problems));
-    }
+  private void put(LocalState local, PeerEntries list, Map<String, List<Problem>> changes) {
+    changes.forEach(
+        (name, problems) -> {
+          if (problems.isEmpty()) {
+            list.remove(local, peer, List.of(name));
+          } else {
+            list.put(local, peer, name, ProblemCodec.encode(problems));
+          }
+        });
   }
 }

@@ -55,7 +55,8 @@ final class ReplicatorProblems {
   ReplicatorProblems(ProblemStore store, LongSupplier nanoTime) {
     this.store = store;
     this.log = new ProblemLog(MESSAGE, nanoTime);
-    this.listed = store.listed();
+    this.listed = store.read(PeerEntries.PROBLEMS);
+    store.read(PeerEntries.LOST_WRITES).forEach((docId, it) -> lostWrites.put(docId, it.get(0)));
   }
 
   /** Returns the listed problems, with warnings last. */
@@ -93,7 +94,7 @@ final class ReplicatorProblems {
         lostWrites.values().stream()
             .filter(it -> isAny || listed.containsKey(warningName(Cause.LOST_COMMIT, it.docId())))
             .toList();
-    taken.forEach(it -> lostWrites.remove(it.docId()));
+    changeLostWrites(() -> taken.forEach(it -> lostWrites.remove(it.docId())));
     return store
         .database()
         .read(
@@ -293,10 +294,12 @@ final class ReplicatorProblems {
 
   /** Stores the names, and lists the problems as far as the limits allow. Guarded by this. */
   private void store(Set<String> unapplied, Set<String> applied, Map<String, List<Problem>> found) {
-    found.values().stream()
-        .flatMap(List::stream)
-        .filter(problem -> problem.cause() == Cause.LOST_WRITE)
-        .forEach(problem -> lostWrites.put(problem.docId(), problem));
+    changeLostWrites(
+        () ->
+            found.values().stream()
+                .flatMap(List::stream)
+                .filter(problem -> problem.cause() == Cause.LOST_WRITE)
+                .forEach(problem -> lostWrites.put(problem.docId(), problem)));
     Map<String, List<Problem>> next = new TreeMap<>(listed);
     try (Transaction transaction = store.database().begin(true)) {
       next.values()
@@ -321,6 +324,21 @@ final class ReplicatorProblems {
       log.reset();
     }
     listed = next;
+  }
+
+  /** Changes the lost writes, and stores them, so that a restart conceals none. Guarded by this. */
+  private void changeLostWrites(Runnable change) {
+    Map<String, Problem> before = new HashMap<>(lostWrites);
+    change.run();
+    Map<String, List<Problem>> changes = new TreeMap<>();
+    lostWrites.forEach(
+        (docId, problem) -> {
+          if (!problem.equals(before.remove(docId))) {
+            changes.put(docId, List.of(problem));
+          }
+        });
+    before.keySet().forEach(docId -> changes.put(docId, List.of()));
+    store.changeLostWrites(changes);
   }
 
   private static long countSimilar(Problem problem, Map<String, List<Problem>> all) {
