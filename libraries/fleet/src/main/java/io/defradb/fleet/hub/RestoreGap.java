@@ -33,7 +33,7 @@ public final class RestoreGap {
         .forEach(fields -> reports.put(fields.peer("peer"), fields.time("time")));
     if (store.database().read(transaction -> new PeerRecords(transaction.local()).isRestored())) {
       state.stream().flatMap(this::members).forEach(peer -> reports.put(peer, reported(peer)));
-      // With a full disk the store stays marked as restored, so the next start repeats this.
+      // A full disk leaves the store marked as restored, so the next start repeats this.
       store.writeUnlessFull(reports.entrySet().stream().map(RestoreGap::toChange).toList());
     }
   }

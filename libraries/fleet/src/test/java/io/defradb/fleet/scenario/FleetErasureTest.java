@@ -413,6 +413,16 @@ class FleetErasureTest {
     List.of(north, neighbour).forEach(SimulatedMember::kill);
     SimulatedFleet.apply(hub, YAML.replace("direction: both", "direction: up"));
     fleet.run(Duration.ofSeconds(20));
+    DocId bob = shareBobWhileTheHubsAreDown(neighbour);
+
+    String order = erase(hub, bob);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertNamed(order, "north", "neighbour");
+  }
+
+  /** Starts two stopped devices, of which only the first delivers the document afterwards. */
+  private DocId shareBobWhileTheHubsAreDown(SimulatedMember neighbour) {
     List.of(hub, otherHub).forEach(SimulatedMember::kill);
     List.of(north, neighbour).forEach(SimulatedMember::start);
     CompletableFuture<?> met = north.host().connect(neighbour.addresses()).toCompletableFuture();
@@ -423,11 +433,7 @@ class FleetErasureTest {
     neighbour.kill();
     List.of(hub, otherHub).forEach(SimulatedMember::start);
     fleet.await("both hubs have both", () -> count(hub) + count(otherHub) == 4);
-
-    String order = erase(hub, bob);
-    fleet.run(Duration.ofSeconds(20));
-
-    assertNamed(order, "north", "neighbour");
+    return bob;
   }
 
   @Test
@@ -440,16 +446,7 @@ class FleetErasureTest {
     List.of(north, neighbour).forEach(SimulatedMember::kill);
     List.of("neighbour", "stranger").forEach(name -> hub.fleet().revoke(name, true));
     fleet.run(Duration.ofSeconds(20));
-    List.of(hub, otherHub).forEach(SimulatedMember::kill);
-    List.of(north, neighbour).forEach(SimulatedMember::start);
-    CompletableFuture<?> met = north.host().connect(neighbour.addresses()).toCompletableFuture();
-    fleet.await("the devices have met", met::isDone);
-    DocId bob = createBob(north);
-    neighbour.replication().sync("Customer", List.of(bob.text()), Duration.ofSeconds(5));
-    fleet.await("the neighbour has both", () -> count(neighbour) == 2);
-    neighbour.kill();
-    List.of(hub, otherHub).forEach(SimulatedMember::start);
-    fleet.await("both hubs have both", () -> count(hub) + count(otherHub) == 4);
+    DocId bob = shareBobWhileTheHubsAreDown(neighbour);
     fleet.run(Duration.ofSeconds(20));
     north.kill();
 

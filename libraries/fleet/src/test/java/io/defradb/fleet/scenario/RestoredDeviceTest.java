@@ -120,7 +120,7 @@ class RestoredDeviceTest {
   }
 
   @Test
-  void givenAnotherAuthorBeyondTheSearchedHistory_thenADeviceIsNotTheSoleAuthor() {
+  void givenAFailingCommitBeyondTheSearchedHistory_thenNotAllCommitsAreKnownToPass() {
     var fleet = new SimulatedFleet(1, YAML + "hubs: [{name: hub-a}]");
     DocId docId = fleet.hub.replica().create("Pump", "{\"name\":\"p\"}", EncryptionChoice.NONE);
     Predicate<Predicate<LogEntry>> areAll =
