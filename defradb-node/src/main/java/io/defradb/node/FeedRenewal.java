@@ -1,8 +1,7 @@
 package io.defradb.node;
 
-import io.defradb.db.feed.FeedState;
-import io.defradb.storage.BootId;
-import io.defradb.storage.KeyValueStore;
+import io.defradb.engine.StoppedStore;
+import io.defradb.storage.rocksdb.StoreFolder;
 import java.security.SecureRandom;
 
 /**
@@ -31,12 +30,12 @@ public final class FeedRenewal {
    *     writes after the damage; otherwise it is rejected with CORRUPT
    */
   public static boolean run(NodeConfig config, boolean isLossAccepted) {
-    return StoreOpener.withStopped(config, isLossAccepted, FeedRenewal::renew);
-  }
-
-  private static void renew(KeyValueStore store) {
-    try (FeedState feed = FeedState.open(store, BootId.read(), new SecureRandom())) {
-      feed.renew();
+    StoreOpener.requireUsable(config);
+    if (!StoreFolder.hasStore(config.store().directory())) {
+      return false;
     }
+    NodeKeys keys = NodeKeys.open(config, new SecureRandom());
+    new StoppedStore(StoreOpener.location(config), keys.encryption()).renew(isLossAccepted);
+    return true;
   }
 }

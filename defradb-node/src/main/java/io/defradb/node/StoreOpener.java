@@ -39,12 +39,6 @@ final class StoreOpener {
    *     ENCRYPTION_KEY_MISMATCH, or the error of a keyring that cannot be opened
    */
   static boolean withStopped(NodeConfig config, Consumer<KeyValueStore> action) {
-    return withStopped(config, false, action);
-  }
-
-  /** Runs an action like the shorter method; see {@link StoreLocation#openFiles(boolean)}. */
-  static boolean withStopped(
-      NodeConfig config, boolean isLossAccepted, Consumer<KeyValueStore> action) {
     requireUsable(config);
     if (!StoreFolder.hasStore(config.store().directory())) {
       return false;
@@ -52,7 +46,7 @@ final class StoreOpener {
     var random = new SecureRandom();
     NodeKeys keys = NodeKeys.open(config, random);
     StoreLocation location = location(config);
-    KeyValueStore files = location.openFiles(isLossAccepted);
+    KeyValueStore files = location.openFiles();
     try (KeyValueStore store = location.unseal(files, keys.encryption(), random)) {
       action.accept(store);
     }

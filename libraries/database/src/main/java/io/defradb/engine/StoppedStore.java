@@ -1,6 +1,8 @@
 package io.defradb.engine;
 
 import io.defradb.acp.AccessControl;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.erasure.PeerRecords;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogKeys;
@@ -38,8 +40,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies and rebuilds a store that no process has open, also one that cannot be opened. The
- * methods throw STORAGE_LOCKED, FOREIGN_STORE, NEWER_STORE and ENCRYPTION_KEY_MISMATCH.
+ * Verifies, rebuilds and renews a store that no process has open, also one that cannot be opened.
+ * The methods throw STORAGE_LOCKED, FOREIGN_STORE, NEWER_STORE and ENCRYPTION_KEY_MISMATCH.
  */
 public final class StoppedStore {
   private final StoreLocation location;
@@ -129,6 +131,24 @@ public final class StoppedStore {
             replacement.discard();
           }
         });
+  }
+
+  /**
+   * Prepares a restored copy of the files for its start. The change feed gets a new ID, and the
+   * node treats its peers as it does after the restore of a backup.
+   *
+   * @param isLossAccepted see {@link StoreLocation#openFiles(boolean)}
+   */
+  public void renew(boolean isLossAccepted) {
+    try (KeyValueStore store = location.unseal(location.openFiles(isLossAccepted), key, random)) {
+      try (FeedState feed = FeedState.open(store, BootId.read(), random)) {
+        feed.renew();
+      }
+      try (StoreDatabase database = database(store)) {
+        ConflictRetry.OWN.commit(database, it -> new PeerRecords(it.local()).setRestored(true));
+      }
+      store.flush();
+    }
   }
 
   /** Deletes the old files of {@link #rebuild}. */
