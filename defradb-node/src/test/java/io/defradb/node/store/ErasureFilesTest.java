@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.cli.InProcessCli;
 import io.defradb.node.ApplicationNodes;
 import io.defradb.node.DefraNode;
+import io.defradb.node.FeedRenewal;
 import io.defradb.node.NodeConfig;
 import io.defradb.node.testing.BackedUpNode;
 import io.defradb.node.testing.TestNodes;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Erases documents from real, unencrypted nodes by HTTP, and searches their files. */
@@ -52,22 +55,23 @@ class ErasureFilesTest {
     nodes.forEach(DefraNode::close);
   }
 
-  private DefraNode start(String name) {
+  private NodeConfig config(String name) {
     NodeConfig other = TestNodes.networked(root.resolve(name), List.of());
-    DefraNode node =
-        ApplicationNodes.start(
-            new NodeConfig(
-                other.rootDirectory(),
-                other.api(),
-                new NodeConfig.Store(
-                    false, root.resolve(name).resolve("data"), false, NodeConfig.Durability.OS),
-                other.keys(),
-                other.net(),
-                other.acp(),
-                5,
-                true,
-                null),
-            null);
+    return new NodeConfig(
+        other.rootDirectory(),
+        other.api(),
+        new NodeConfig.Store(
+            false, root.resolve(name).resolve("data"), false, NodeConfig.Durability.OS),
+        other.keys(),
+        other.net(),
+        other.acp(),
+        5,
+        true,
+        null);
+  }
+
+  private DefraNode start(String name) {
+    DefraNode node = ApplicationNodes.start(config(name), null);
     nodes.add(node);
     return node;
   }
@@ -173,13 +177,12 @@ class ErasureFilesTest {
     for (DefraNode node : List.of(edge, hub)) {
       await()
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  TestNodes.graphql(node, "{Customer{email}}").contains(kept)
-                      && TestNodes.graphql(node, "{commits(fieldName:\\\"note\\\"){cid}}")
-                              .split("cid")
-                              .length
-                          == 4);
+          .untilAsserted(
+              () -> {
+                assertThat(TestNodes.graphql(node, "{Customer{email}}")).contains(kept);
+                String notes = TestNodes.graphql(node, "{commits(fieldName:\\\"note\\\"){cid}}");
+                assertThat(JSON.readTree(notes).at("/data/commits")).hasSize(3);
+              });
     }
     send(
         hub,
@@ -210,8 +213,9 @@ class ErasureFilesTest {
         .isEqualTo(send(edge, "GET", "/p2p/digest?collections=Customer", ""));
   }
 
-  @Test
-  void givenAnOrderAfterABackup_whenItIsRestored_thenTheNodeErasesBeforeItServes()
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void givenAnOrderAfterABackup_whenItIsRestored_thenTheNodeErasesBeforeItServes(boolean isCopy)
       throws Exception {
     DefraNode hub = start("hub");
     DefraNode edge = start("edge");
@@ -226,9 +230,13 @@ class ErasureFilesTest {
     edge.close();
     order(hub, ann);
 
-    cli.run("backup restore target --rootdir restored").ok();
+    if (isCopy) {
+      FeedRenewal.run(config("edge"));
+    } else {
+      cli.run("backup restore target --rootdir restored").ok();
+    }
 
-    assertThat(names(start("restored"))).contains("Bob").doesNotContain("Ann");
+    assertThat(names(start(isCopy ? "edge" : "restored"))).contains("Bob").doesNotContain("Ann");
   }
 
   private static String names(DefraNode node) throws Exception {
