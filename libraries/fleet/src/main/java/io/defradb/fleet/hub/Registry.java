@@ -246,20 +246,20 @@ public final class Registry {
     return new Page(changed, changedHistories, version);
   }
 
-  /** Returns the revoked members that were not devices. */
+  /** Returns the members that have left and were not devices. */
   public Stream<PeerId> formerHubs(FleetState state) {
-    return state.revocations().all().stream()
-        .map(revocation -> revocation.value().peer())
-        .filter(peer -> state.isRevoked(peer) && find(peer).isEmpty());
+    Stream<PeerId> revoked = state.revocations().all().stream().map(it -> it.value().peer());
+    return Stream.concat(revoked, histories.keySet().stream())
+        .distinct()
+        .filter(peer -> isFormerHub(state, peer));
   }
 
   /**
-   * Returns whether a member other than a device has left. A restored hub can get the charter back
+   * Returns whether a peer has left and was not a device. A restored hub can get the charter back
    * without the revocation, and then knows the former hub only by its history.
    */
-  public boolean mayHaveLostHub(FleetState state) {
-    return formerHubs(state).findAny().isPresent()
-        || histories.keySet().stream()
-            .anyMatch(peer -> hasLeft(state, peer) && find(peer).isEmpty());
+  public boolean isFormerHub(FleetState state, PeerId peer) {
+    return find(peer).isEmpty()
+        && (state.isRevoked(peer) || (histories.containsKey(peer) && hasLeft(state, peer)));
   }
 }

@@ -118,7 +118,7 @@ public record Membership(
    */
   public long highestDescriptionNumber(FleetState state) {
     long own = state.descriptionNumber();
-    if (!registry.mayHaveLostHub(state)) {
+    if (registry.formerHubs(state).findAny().isEmpty()) {
       return own;
     }
     return registry.all().stream()

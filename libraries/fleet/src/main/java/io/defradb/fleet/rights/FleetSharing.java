@@ -181,13 +181,13 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   public boolean mayHaveSupplied(String source, String receiver, long seq) {
     FleetState state = records.state().filter(FleetState::isHub).orElse(null);
     PeerId peer = PeerId.parse(source);
-    if (state == null || !state.isRevoked(peer)) {
+    if (state == null) {
       return false;
     }
     return registry
         .find(peer)
-        .map(device -> mayHaveMet(device, receiver))
-        .orElseGet(() -> histories.leftSeq(peer) >= seq);
+        .map(device -> state.isRevoked(peer) && mayHaveMet(device, receiver))
+        .orElseGet(() -> registry.isFormerHub(state, peer) && histories.leftSeq(peer) >= seq);
   }
 
   private static boolean mayHaveMet(RegisteredDevice device, String revoked) {

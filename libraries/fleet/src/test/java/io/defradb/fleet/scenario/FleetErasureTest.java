@@ -17,6 +17,7 @@ import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberChange;
 import io.defradb.fleet.MemberStatus;
+import io.defradb.fleet.state.FleetStore;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.replication.testing.SimulatedDisk;
@@ -371,6 +372,30 @@ class FleetErasureTest {
     String order = erase(hub, bob);
 
     hub.fleet().revoke("hub-b", true);
+
+    assertThat(hub.erasures().status(order).nodes())
+        .extracting(ErasureStatus.Node::name)
+        .contains("stolen");
+  }
+
+  @Test
+  void givenADeviceThatADeadHubMayHaveSupplied_whenARestoreLosesThatHubsRevocation_thenItIsNamed() {
+    SimulatedMember stolen = fleet.join("stolen", "", Map.of("site", "north"));
+    fleet.run(Duration.ofSeconds(20));
+    stolen.kill();
+    hub.fleet().revoke("stolen", true);
+    List.of(hub, otherHub).forEach(SimulatedMember::kill);
+    hub.start();
+    DocId bob = createBob(north); // hub-b may have passed it on before it knew of the revocation
+    fleet.await("the device has delivered the document", () -> count(hub) == 2);
+    north.kill();
+    hub.fleet().revoke("hub-b", true);
+    var loss = new FleetStore.Change(FleetStore.Table.REVOCATION, otherHub.id().bytes(), null);
+    new FleetStore(hub.replica().database()).write(List.of(loss));
+    hub.kill();
+    hub.start();
+
+    String order = erase(hub, bob);
 
     assertThat(hub.erasures().status(order).nodes())
         .extracting(ErasureStatus.Node::name)
