@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -85,21 +86,23 @@ final class ReplicatorProblems {
   }
 
   /**
-   * Returns the last lost writes that are not settled, and forgets them.
+   * Passes on the last lost writes that are not settled. They are forgotten only after the account
+   * has accepted them, so it can get them again after a crash.
    *
    * @param isAny whether to include the documents of which this node has lost no commit
    */
-  synchronized List<Problem> takeLostWrites(boolean isAny) {
+  synchronized void takeLostWrites(boolean isAny, Consumer<List<Problem>> account) {
     List<Problem> taken =
         lostWrites.values().stream()
             .filter(it -> isAny || listed.containsKey(warningName(Cause.LOST_COMMIT, it.docId())))
             .toList();
+    account.accept(
+        store
+            .database()
+            .read(
+                transaction ->
+                    taken.stream().filter(problem -> !isSettled(problem, transaction)).toList()));
     changeLostWrites(() -> taken.forEach(it -> lostWrites.remove(it.docId())));
-    return store
-        .database()
-        .read(
-            transaction ->
-                taken.stream().filter(problem -> !isSettled(problem, transaction)).toList());
   }
 
   int countUnapplied() {

@@ -357,14 +357,16 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
   }
 
   /**
-   * Returns the writes that have lost at a peer since the last call, against commits that this node
-   * lacks.
+   * Passes on the writes that have lost at a peer against commits that this node lacks. A later
+   * call passes them on again unless {@code account} has returned normally.
    *
    * @param isAny whether to include the documents of which this node has lost no commit
    */
-  public List<Problem> takeLostWrites(PeerId peer, boolean isAny) {
+  public void takeLostWrites(PeerId peer, boolean isAny, Consumer<List<Problem>> account) {
     ReplicatorTask task = tasks.get(peer);
-    return task == null ? List.of() : task.problems().takeLostWrites(isAny);
+    if (task != null) {
+      task.problems().takeLostWrites(isAny, account);
+    }
   }
 
   /** Returns the replicators in the form that users see, sorted by peer ID. */

@@ -9,6 +9,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.FlowSettings;
 import io.defradb.replication.LogPosition;
 import io.defradb.replication.gate.reader.SentPage;
 import io.defradb.replication.job.replicator.PushProgress;
@@ -112,10 +113,11 @@ public final class CommitRecovery implements ConnectionListener {
     peers.forEach(peer -> target(peer).task.request());
     for (Target target : targets.values()) {
       if (target.isReplacing() || (target.hasPassed && !target.isRecovered)) {
-        InheritedLosses.record(
-            database,
-            commitReturn.views().rules().flows(),
-            replicators.takeLostWrites(target.peer, target.isReplacing()));
+        FlowSettings flows = commitReturn.views().rules().flows();
+        replicators.takeLostWrites(
+            target.peer,
+            target.isReplacing(),
+            lost -> InheritedLosses.record(database, flows, lost));
       }
     }
     if (!database.read(replicators::awaitedPeers).isEmpty()) {
