@@ -61,6 +61,13 @@ public record DeliveryMarks(Map<String, Long> delivered, long settledSeq, Bytes 
         : new Undelivered(marks.settledSeq, entry -> true);
   }
 
+  /** Stores that a collection has a destination, unless its marks say so already. */
+  public static void begin(LocalState local, String collectionId) {
+    if (read(local, collectionId).equals(NONE)) {
+      NONE.withDelivered(UNFILTERED, 0).write(local, collectionId);
+    }
+  }
+
   /** Returns the position up to which all commits were delivered, whatever their values. */
   public long completeSeq() {
     return delivered.getOrDefault(UNFILTERED, 0L);

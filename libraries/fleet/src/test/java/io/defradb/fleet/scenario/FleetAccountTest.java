@@ -601,6 +601,20 @@ class FleetAccountTest {
   }
 
   @Test
+  void givenANewDevice_whenItTruncatesAReadingBeforeItsReplicationRuns_thenTheReadingIsLost() {
+    SimulatedMember south = fleet.join("south", "", Map.of("site", "south"));
+    fleet.await("it pushes", () -> !south.replication().status().isEmpty());
+    south.replica().database().useDeliveryProgress(null);
+
+    create(south, "Reading", "{'site':'south','value':1}");
+    south.retention().truncate("Reading", Principal.NODE, true);
+
+    assertThat(south.replication().account().entries())
+        .extracting(AccountEntry::reason)
+        .containsExactly("dropped_unconfirmed");
+  }
+
+  @Test
   void givenAPolicyThatDropsUnconfirmedData_whenAnOfflineDeviceIsFull_thenTheDroppedAreLost() {
     SimulatedFleet.apply(
         hub, YAML + "retention: [{collection: Badge, maxSize: 1MB, dropUnconfirmed: true}]");

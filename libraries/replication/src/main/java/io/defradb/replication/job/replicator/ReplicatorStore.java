@@ -9,6 +9,7 @@ import io.defradb.db.Database;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.DeliveryMarks;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.libp2p.peer.PeerId;
@@ -133,6 +134,9 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
               PENDING.remove(local, peer, acknowledged);
               addPending(local, peer, pending, (before == null ? after : before).cursor());
               SentDocuments.put(local, peer, sent);
+              after.collectionIds().stream()
+                  .filter(id -> before == null || !before.collectionIds().contains(id))
+                  .forEach(id -> DeliveryMarks.begin(local, id));
             }
             transaction.commit();
             return after;
