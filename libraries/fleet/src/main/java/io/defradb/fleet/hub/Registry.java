@@ -49,6 +49,9 @@ public final class Registry {
   /** The devices whose last contact is not stored yet. */
   private final Set<PeerId> unsaved = new TreeSet<>();
 
+  /** The members whose history a full disk has not accepted yet. */
+  private final Set<PeerId> unsavedHistories = new TreeSet<>();
+
   private volatile long version;
 
   private record Key(PeerId peer, boolean isHistory) {}
@@ -110,7 +113,10 @@ public final class Registry {
     return histories.values();
   }
 
-  /** Adds to the histories of members, and stores what is new. */
+  /**
+   * Adds to the histories of members, and stores what is new. If the disk is full, {@link #save}
+   * stores it later, because the hubs must still exchange their reports.
+   */
   public synchronized void mergeHistories(List<MemberHistory> additions) {
     Map<PeerId, MemberHistory> changed = new TreeMap<>();
     for (MemberHistory addition : additions) {
@@ -120,13 +126,9 @@ public final class Registry {
         changed.put(merged.peer(), merged);
       }
     }
-    store.write(
-        changed.values().stream()
-            .map(
-                it ->
-                    new FleetStore.Change(
-                        FleetStore.Table.HISTORY, it.peer().bytes(), it.toFields()))
-            .toList());
+    if (!store.writeUnlessFull(changed.values().stream().map(Registry::change).toList())) {
+      unsavedHistories.addAll(changed.keySet());
+    }
     changed.values().forEach(this::publish);
   }
 
@@ -215,11 +217,20 @@ public final class Registry {
     version = next;
   }
 
-  /** Stores the contacts since the last call. */
+  /** Stores the contacts and histories that are only in memory, unless the disk is full. */
   public synchronized void save() {
-    store.write(
-        unsaved.stream().flatMap(peer -> find(peer).stream()).map(Registry::change).toList());
-    unsaved.clear();
+    List<FleetStore.Change> changes = new ArrayList<>();
+    unsaved.forEach(peer -> find(peer).map(Registry::change).ifPresent(changes::add));
+    unsavedHistories.forEach(peer -> history(peer).map(Registry::change).ifPresent(changes::add));
+    if (store.writeUnlessFull(changes)) {
+      unsaved.clear();
+      unsavedHistories.clear();
+    }
+  }
+
+  private static FleetStore.Change change(MemberHistory history) {
+    return new FleetStore.Change(
+        FleetStore.Table.HISTORY, history.peer().bytes(), history.toFields());
   }
 
   private static FleetStore.Change change(RegisteredDevice device) {
