@@ -102,7 +102,10 @@ final class FleetDriver extends SyncDriver {
       if (hasRights == null) {
         hasRights = flows.requestRights(link.connection().remotePeer()).orElse(null);
       }
-      return link.completedRound() >= round && hasRights != null && hasRights.getAsBoolean();
+      return link.completedRound() >= round
+          && hasRights != null
+          && hasRights.getAsBoolean()
+          && !progress.isHubBehind();
     }
   }
 }

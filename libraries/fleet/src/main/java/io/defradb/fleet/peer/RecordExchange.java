@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Spreads the fleet's records over admitted connections, and carries reports to the hubs. Each
@@ -79,6 +80,23 @@ public final class RecordExchange
         membership.recordContact(session.peer(), null); // the other hubs then get the presence
       }
     }
+  }
+
+  /**
+   * On a hub, sets for each device the reason why this hub lacks overdue changes for it, or an
+   * empty text. Call it before {@link #update}, which tells the devices of each change.
+   */
+  public void setDelays(Function<PeerId, String> delays) {
+    membership.sessions().all().forEach(session -> session.setDelay(delays.apply(session.peer())));
+  }
+
+  /** On a device, returns why a hub lacks overdue changes for it. */
+  public Optional<String> delayAt(PeerId hub) {
+    return membership
+        .sessions()
+        .newest(hub)
+        .map(session -> session.remoteDelay)
+        .filter(sentence -> !sentence.isEmpty());
   }
 
   /** Sends a report to a hub, if it is connected. */

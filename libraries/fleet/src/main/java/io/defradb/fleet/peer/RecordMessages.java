@@ -46,6 +46,7 @@ record RecordMessages(Membership membership) {
                 ? state.assignments().fingerprints()
                 : null)
         .put("wantsReport", request.wantsReport() ? true : null)
+        .put("delay", request.delay().isEmpty() ? null : request.delay())
         .put("report", request.report() == null ? null : ReportCodec.encode(request.report()));
   }
 
@@ -61,6 +62,7 @@ record RecordMessages(Membership membership) {
     if (report != null) {
       session.reported = report;
     }
+    session.remoteDelay = request.has("delay") ? request.text("delay") : "";
     Signed<Description> description = state.signedDescription();
     var batch =
         new RecordBatch(

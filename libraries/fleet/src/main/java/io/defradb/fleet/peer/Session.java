@@ -39,6 +39,11 @@ final class Session {
   private long pulledVersion;
   private @Nullable MemberReport unsent;
   private boolean wantsReport;
+  private String delay = "";
+  private String toldDelay = "";
+
+  /** Why the peer lacks overdue changes for this device, if it is a hub; may be empty. */
+  volatile String remoteDelay = "";
 
   /** The last report that the peer has sent on this connection. */
   volatile @Nullable MemberReport reported;
@@ -54,6 +59,7 @@ final class Session {
    * @param version the version of this node's registry; 0 unless both nodes are hubs
    * @param pulled the peer's inventory if the request asks for its records; otherwise {@code null}
    * @param after the version of the peer's registry up to which this node has it
+   * @param delay see {@link #setDelay}
    * @param begun a time before the peer receives the request
    */
   record Request(
@@ -63,6 +69,7 @@ final class Session {
       long after,
       @Nullable MemberReport report,
       boolean wantsReport,
+      String delay,
       Instant begun) {}
 
   Session(Connection connection, long instance, Inventory remote, Inventory told, Instant now) {
@@ -100,6 +107,11 @@ final class Session {
     unsent = report;
   }
 
+  /** On a hub, sets the reason why it lacks overdue changes for the device; may be empty. */
+  synchronized void setDelay(String sentence) {
+    delay = sentence;
+  }
+
   /** Makes the next requests ask the peer to send a report, until one has succeeded. */
   synchronized void needReport() {
     wantsReport = true;
@@ -134,6 +146,7 @@ final class Session {
   synchronized boolean needsRequest(Inventory own, long version) {
     return pulls(own)
         || unsent != null
+        || !delay.equals(toldDelay)
         || lastSuccessful < requestsNeeded
         || !own.equals(told)
         || version > toldVersion
@@ -151,7 +164,7 @@ final class Session {
   synchronized Request begin(Inventory own, long version, Instant now) {
     requestsBegun++;
     return new Request(
-        own, version, pulls(own) ? remote : null, pulledVersion, unsent, wantsReport, now);
+        own, version, pulls(own) ? remote : null, pulledVersion, unsent, wantsReport, delay, now);
   }
 
   /**
@@ -165,6 +178,7 @@ final class Session {
     wantsReport = wantsReport && !hasResponded(requestsNeeded);
     responded(request.own, request.version);
     pulledVersion = version;
+    toldDelay = request.delay;
     if (request.pulled != null && isComplete) {
       pulled = request.pulled;
     }

@@ -267,6 +267,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     hello.recheck();
     Optional<FleetState> asHub = asHub();
     asHub.ifPresent(state -> exchange.watchCongestion());
+    asHub.ifPresent(state -> exchange.setDelays(new HubDelays(state, membership, null)::ofDevice));
     exchange.update();
     membership.registry().save();
     membership

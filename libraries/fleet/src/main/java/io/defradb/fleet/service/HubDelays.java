@@ -12,6 +12,7 @@ import io.defradb.libp2p.peer.PeerId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the members that lack overdue changes of a hub, according to this hub and the connected
@@ -25,12 +26,13 @@ final class HubDelays {
   /** Says that the hub {@code receiver} lacks a part of the backlog that {@code sender} reports. */
   private record Delay(String sender, String receiver, long backlog, MemberAccount account) {}
 
-  HubDelays(FleetState state, Membership membership, MemberReport own) {
+  /** Reads the reports. Without {@code own}, it finds only the lacking changes of other hubs. */
+  HubDelays(FleetState state, Membership membership, @Nullable MemberReport own) {
     this.state = state;
     this.membership = membership;
     for (Charter.CharterHub hub : state.charter().hubs()) {
       if (hub.peer().equals(state.self())) {
-        add(hub.name(), own);
+        Optional.ofNullable(own).ifPresent(report -> add(hub.name(), report));
       } else if (membership.sessions().isConnected(hub.peer())) {
         report(hub.peer()).ifPresent(report -> add(hub.name(), report));
       }
@@ -62,6 +64,16 @@ final class HubDelays {
                     + delay.sender
                     + " for over a minute")
         .toList();
+  }
+
+  /** Returns the first sentence for a peer; empty if it has none, or is no device. */
+  String ofDevice(PeerId peer) {
+    return membership
+        .registry()
+        .find(peer)
+        .filter(device -> !state.isHub(peer))
+        .flatMap(device -> of(device.member()).stream().findFirst())
+        .orElse("");
   }
 
   private boolean affects(Delay delay, Member device) {

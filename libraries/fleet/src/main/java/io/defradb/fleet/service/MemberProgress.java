@@ -63,6 +63,11 @@ public final class MemberProgress {
             .isPresent();
   }
 
+  /** Returns whether the hub lacks overdue changes of another hub for this member. */
+  public boolean isHubBehind() {
+    return member.reporter.hubDelay().isPresent();
+  }
+
   /** Returns the problems of the membership, followed by those of the flows. */
   public List<SyncProblem> problems(FlowStatus flows) {
     List<SyncProblem> problems = new ArrayList<>();
@@ -78,6 +83,7 @@ public final class MemberProgress {
         .orElse(List.of())
         .forEach(text -> problems.add(own("membership", text)));
     problems.addAll(withHubNames(flows.problems()));
+    member.reporter.hubDelay().ifPresent(text -> problems.add(own("hub_behind", text)));
     return problems;
   }
 

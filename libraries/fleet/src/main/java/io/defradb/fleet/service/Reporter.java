@@ -140,6 +140,11 @@ final class Reporter {
         account(state, status));
   }
 
+  /** On a device, returns why its hub lacks overdue changes for it. Does not block. */
+  Optional<String> hubDelay() {
+    return flows.connectedHub().flatMap(exchange::delayAt);
+  }
+
   /** Returns a sentence without figures, because each change of a problem causes a report. */
   private static String describe(ErrorCode storeFailure) {
     return switch (storeFailure) {

@@ -54,7 +54,7 @@ record StatusView(
       addListed(state, members);
       addRejected(state, members);
     } else {
-      members.add(own(state, report, List.of()));
+      members.add(own(state, report, reporter.hubDelay().stream().toList()));
     }
     members.sort(Comparator.comparing(MemberStatus::name));
     return new FleetStatus(

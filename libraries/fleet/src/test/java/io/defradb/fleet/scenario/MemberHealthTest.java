@@ -3,11 +3,13 @@ package io.defradb.fleet.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +69,37 @@ class MemberHealthTest {
     full.disk().setFull(false);
     two.await("the hubs agree", () -> full.replica().state().equals(healthy.replica().state()));
     two.awaitState(healthy, "valve", MemberStatus.State.OK);
+  }
+
+  @Test
+  void givenAFullHub_thenBothHubsShowItAndItsReadingDeviceKnowsThatItLags() {
+    String yaml =
+        YAML.replace("hub-a}", "hub-a}, {name: hub-b}").replace("up, rate: 1KB/s", "down");
+    var two = new SimulatedFleet(1, yaml, true);
+    SimulatedMember hubB = two.joinHub("hub-b");
+    SimulatedMember panel = two.join("panel", "", Map.of());
+    two.run(Duration.ofMinutes(2));
+    boolean usesFirst = SimulatedFleet.find(panel, "panel").orElseThrow().hub().equals("hub-a");
+    SimulatedMember full = usesFirst ? two.hub : hubB;
+    SimulatedMember healthy = usesFirst ? hubB : two.hub;
+
+    full.disk().setFull(true);
+    healthy.replica().create("Reading", "{\"text\":\"new\"}", EncryptionChoice.NONE);
+    two.run(Duration.ofSeconds(15));
+    assertThat(SimulatedFleet.find(healthy, full.name()).orElseThrow().report().problems())
+        .contains("its disk is full, so it rejects all writes");
+
+    two.run(Duration.ofMinutes(1));
+    for (SimulatedMember viewer : List.of(healthy, full, panel)) {
+      assertThat(SimulatedFleet.find(viewer, "panel").orElseThrow().findings())
+          .as("at %s", viewer.name())
+          .anyMatch(text -> text.contains("has lacked changes of " + healthy.name()));
+    }
+    assertThat(panel.syncProblems()).extracting(SyncProblem::cause).containsExactly("hub_behind");
+
+    full.disk().setFull(false);
+    two.awaitState(panel, "panel", MemberStatus.State.OK);
+    assertThat(panel.replica().state().get("Reading")).hasSize(1);
   }
 
   @Test

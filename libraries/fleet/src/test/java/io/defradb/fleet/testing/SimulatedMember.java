@@ -3,6 +3,7 @@ package io.defradb.fleet.testing;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.merge.Replica;
+import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.hub.FleetKeys;
 import io.defradb.fleet.rollout.Rollout;
@@ -109,6 +110,11 @@ public final class SimulatedMember extends SimulatedNode {
 
   public Fleet fleet() {
     return Objects.requireNonNull(fleet, "the node runs in no fleet").fleet(Duration.ZERO);
+  }
+
+  /** Returns the problems that the sync of an embedded database would show. */
+  public List<SyncProblem> syncProblems() {
+    return Objects.requireNonNull(fleet).progress().problems(fleet.flows().status());
   }
 
   /** Returns the result of the last start's {@link FleetServices#join}. */
