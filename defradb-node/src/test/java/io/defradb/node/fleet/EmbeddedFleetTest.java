@@ -326,6 +326,24 @@ class EmbeddedFleetTest {
   }
 
   @Test
+  void givenAMemberWithASigningKey_whenItIsOpenedWithoutTheKey_thenItCreatesNoPublicDiary()
+      throws Exception {
+    device.close();
+    device =
+        EmbeddedDatabase.builder()
+            .directory(root.resolve("device"))
+            .signingKey(HexFormat.of().parseHex("5e".repeat(32)))
+            .open();
+    device.sync().join(token("pump")).start().awaitSynced(PATIENCE);
+
+    reopen();
+
+    assertThatThrownBy(() -> device.collection(Diary.class).save(new Diary("secret")))
+        .hasMessageContaining("would be public");
+    device.collection(Task.class).save(new Task("a", "north", "open"));
+  }
+
+  @Test
   void givenGrantsAndRevocationsAtTheHub_whenTheSyncIsAwaited_thenEachIsInEffect()
       throws Exception {
     Person ann = Person.make(KeyType.SECP256K1);

@@ -31,8 +31,17 @@ final class DatabaseIdentity {
         byte[] stored = transaction.local().get(Space.SYNC, KEY);
         if (stored != null) {
           use(Identity.fromStored(stored));
+        } else if (isMember()) {
+          database.expectSigner();
         }
       }
+    }
+  }
+
+  /** Returns whether records of a fleet are stored. This needs no library of fleets. */
+  boolean isMember() {
+    try (Transaction transaction = database.begin(true)) {
+      return !transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
     }
   }
 

@@ -1,7 +1,5 @@
 package io.defradb.embedded;
 
-import io.defradb.db.LocalState.Space;
-import io.defradb.db.Transaction;
 import io.defradb.embedded.spi.FleetProvider;
 import io.defradb.embedded.spi.SyncProvider;
 import io.defradb.embedded.spi.SyncedDatabase;
@@ -38,7 +36,7 @@ final class SyncStarter implements OpenResources.Resource {
 
   synchronized Sync start(SyncSettings settings) {
     SyncProvider provider =
-        settings.joinToken() != null || isMember()
+        settings.joinToken() != null || identity.isMember()
             ? fleetProvider(settings)
             : plainProvider(settings);
     if (running != null) {
@@ -60,13 +58,6 @@ final class SyncStarter implements OpenResources.Resource {
     Sync sync = provider.start(synced, settings, () -> running = null);
     running = sync;
     return sync;
-  }
-
-  /** Returns whether records of a fleet are stored. This needs no library of fleets. */
-  private boolean isMember() {
-    try (Transaction transaction = engine.database().begin(true)) {
-      return !transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
-    }
   }
 
   private static SyncProvider fleetProvider(SyncSettings settings) {

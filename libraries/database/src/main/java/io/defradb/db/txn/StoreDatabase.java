@@ -288,6 +288,11 @@ public final class StoreDatabase implements Database {
     settings().blocks().signWith(signer);
   }
 
+  /** Rejects new documents of types with a policy until {@link #signWith} gives them an owner. */
+  public void expectSigner() {
+    settings().blocks().expectSigner();
+  }
+
   private StoreTransaction begin(boolean isReadOnly, Origin origin) {
     lock.lock();
     try {

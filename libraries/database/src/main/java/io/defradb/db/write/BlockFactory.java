@@ -25,6 +25,7 @@ public final class BlockFactory {
   private final IdleCoreExecutor idleCoreExecutor;
   private volatile @Nullable Author author;
   private volatile boolean signsFields = true;
+  private volatile boolean expectsSigner;
 
   /** A signer, with the values that its signature blocks and log entries contain. */
   private record Author(Signer signer, String did, Bytes identity, String type) {
@@ -50,6 +51,15 @@ public final class BlockFactory {
   /** Signs all later blocks with a key. */
   public void signWith(Signer signer) {
     author = new Author(signer);
+  }
+
+  /** Notes that the database has an identity, even if it was opened without its key. */
+  public void expectSigner() {
+    expectsSigner = true;
+  }
+
+  boolean lacksExpectedSigner() {
+    return expectsSigner && author == null;
   }
 
   /**

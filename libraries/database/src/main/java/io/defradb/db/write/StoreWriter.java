@@ -252,6 +252,7 @@ public final class StoreWriter implements DocumentWriter {
               collection, docId, fields.values(), stored, protection(collection));
     }
     requireWritable();
+    requireOwnerKey(collection);
     target.markers().of(collection.collectionId(), docId).requireNew();
     target.sizeLimits().requireRoom(collection);
     checkEncryption(collection, encryption);
@@ -271,6 +272,16 @@ public final class StoreWriter implements DocumentWriter {
           Generations.note(finder.local(), content, kinds(fields), collection.collectionId());
           access.registerCreated(principal, collection, docId); // unowned documents are public
         });
+  }
+
+  private void requireOwnerKey(CollectionVersion collection) {
+    if (collection.policy() != null && tools.blocks().lacksExpectedSigner()) {
+      throw new DefraException(
+          ErrorCode.FORBIDDEN,
+          "the document would be public, because the database was opened without the signingKey with which it has joined its fleet",
+          "Name",
+          collection.name());
+    }
   }
 
   /**

@@ -83,7 +83,9 @@ class MemberHealthTest {
     SimulatedMember full = usesFirst ? two.hub : hubB;
     SimulatedMember healthy = usesFirst ? hubB : two.hub;
 
+    panel.kill(); // the hub then has a contact to store
     full.disk().setFull(true);
+    panel.start();
     healthy.replica().create("Reading", "{\"text\":\"new\"}", EncryptionChoice.NONE);
     two.run(Duration.ofSeconds(15));
     assertThat(SimulatedFleet.find(healthy, full.name()).orElseThrow().report().problems())
