@@ -27,7 +27,10 @@ public final class WriteBatch {
 
   private boolean isFreeingSpace;
 
-  /** Lets a store write this batch on a nearly full disk, because it removes data. */
+  /**
+   * Lets a store write this batch on a nearly full disk, because it removes data, or records the
+   * deliveries that a removal waits for.
+   */
   public void setFreeingSpace(boolean isFreeing) {
     isFreeingSpace = isFreeing;
   }

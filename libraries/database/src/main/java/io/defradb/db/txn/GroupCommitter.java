@@ -182,7 +182,9 @@ final class GroupCommitter {
 
   private void write(Accepted accepted) {
     accepted.batch.setFreeingSpace(
-        accepted.members.size() == 1 && accepted.members.get(0).encoded.transaction().isRemoval());
+        (accepted.members.size() == 1 && accepted.members.get(0).encoded.transaction().isRemoval())
+            || accepted.batch.operations().stream()
+                .allMatch(OverlayLocalState::isDeliveryProgress));
     Map<Long, List<Cid>> removed = Map.of(); // one removal runs at a time
     for (Waiting each : accepted.members) {
       removed = removed.isEmpty() ? each.encoded.transaction().removedValues() : removed;

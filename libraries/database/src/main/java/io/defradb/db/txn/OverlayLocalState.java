@@ -5,6 +5,7 @@ import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
+import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 record OverlayLocalState(Overlay overlay) implements LocalState {
+  private static final List<Space> DELIVERY = List.of(Space.REPLICATOR, Space.SYNC, Space.ACCOUNT);
+
   @Override
   public byte @Nullable [] get(Space space, byte[] key) {
     return overlay.get(ColumnFamilies.LOCAL, stored(space, key));
@@ -60,6 +63,12 @@ record OverlayLocalState(Overlay overlay) implements LocalState {
       }
     }
     return count;
+  }
+
+  /** Returns whether a write is of the kind without which a node cannot deliver its backlog. */
+  static boolean isDeliveryProgress(WriteBatch.Operation write) {
+    return write.columnFamily().equals(ColumnFamilies.LOCAL)
+        && DELIVERY.stream().anyMatch(space -> space.number() == write.key()[0]);
   }
 
   static byte[] stored(Space space, byte[] key) {

@@ -44,6 +44,39 @@ class MemberHealthTest {
   }
 
   @Test
+  void givenABacklogThatHasFilledTheDisk_whenTheDeviceRestarts_thenItDeliversAndEvictsIt() {
+    SimulatedFleet.apply(
+        fleet.hub,
+        YAML.replace(", rate: 1KB/s", "") + "retention: [{collection: Reading, evictAfter: 1s}]");
+    fleet.run(Duration.ofMinutes(2));
+    fleet.hub.kill();
+    for (int i = 0; i < 2_000; i++) {
+      pump.replica().create("Reading", "{\"text\":\"" + i + "\"}", EncryptionChoice.NONE);
+    }
+    pump.disk().fillUpToReserve();
+    pump.kill();
+    pump.start();
+
+    fleet.hub.start();
+    fleet.run(Duration.ofMinutes(3));
+
+    assertThat(fleet.hub.replica().state().get("Reading").size()).isEqualTo(2_000);
+    assertThat(pump.replica().state().get("Reading").size()).isZero();
+  }
+
+  @Test
+  void givenNoFreeByte_whenTheDeviceReconnects_thenItsStatusDoesNotBlameTheHubsDisk() {
+    fleet.run(Duration.ofMinutes(1));
+    fleet.hub.kill();
+    pump.disk().setFull(true);
+    fleet.hub.start();
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(pump.syncProblems())
+        .anyMatch(problem -> problem.message().contains("this node cannot store"));
+  }
+
+  @Test
   void givenTwoHubs_whenTheDiskOfTheDevicesHubIsFull_thenItDeliversToTheOtherHub() {
     var two = new SimulatedFleet(1, YAML.replace("hub-a}", "hub-a}, {name: hub-b}"), true);
     SimulatedMember hubB = two.joinHub("hub-b");

@@ -17,12 +17,20 @@ public final class SimulatedDisk {
   private final List<WriteBatch> written = new ArrayList<>();
   private KeyValueStore stored = new MemoryStore();
   private boolean isFull;
+  private boolean hasReserve;
 
   /** The number of batches in {@link #written} that a power cut does not take. */
   private int synced;
 
   public void setFull(boolean isFull) {
     this.isFull = isFull;
+    hasReserve = false;
+  }
+
+  /** Makes the disk full, except for the writes that may use its reserve. */
+  public void fillUpToReserve() {
+    isFull = true;
+    hasReserve = true;
   }
 
   /** A backup of the disk, as the writes that have led to its content. */
@@ -64,7 +72,7 @@ public final class SimulatedDisk {
       @Override
       public void write(WriteBatch batch, Durability durability) {
         requireAlive();
-        if (isFull) {
+        if (isFull && !(hasReserve && batch.isFreeingSpace())) {
           throw failure().orElseThrow();
         }
         stored.write(batch, durability);
@@ -72,6 +80,12 @@ public final class SimulatedDisk {
         if (durability == Durability.SYNC) {
           sync();
         }
+      }
+
+      @Override
+      public void writeBeforeOthers(WriteBatch batch) {
+        batch.setFreeingSpace(true); // the real store also uses the reserve
+        write(batch, Durability.SYNC);
       }
 
       @Override

@@ -11,8 +11,13 @@ public record FullDisks(World world, Dice dice) implements Feature {
     dice.any(world.running())
         .ifPresent(
             member -> {
-              world.trace.note("the disk of %s is full", member);
-              member.node.disk().setFull(true);
+              if (world.now().toSeconds() % 2 == 0) {
+                world.trace.note("the disk of %s is full", member);
+                member.node.disk().setFull(true);
+              } else {
+                world.trace.note("the disk of %s is full, except for its reserve", member);
+                member.node.disk().fillUpToReserve();
+              }
               world.repairAfter(
                   dice.upToSeconds(5),
                   "the disk of " + member + " has space",

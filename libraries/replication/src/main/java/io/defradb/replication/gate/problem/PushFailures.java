@@ -61,6 +61,10 @@ public final class PushFailures {
   /** Returns the problem of a failure that stops all pushes to a peer. */
   public static Problem ofConnection(@Nullable Throwable failure) {
     String text = text(failure);
+    if (failure instanceof DefraException known && known.code().isStoreFailure()) {
+      return Problem.ofConnection(
+          Cause.UNREACHABLE, "this node cannot store the progress of the link: " + text);
+    }
     return LinkException.find(failure)
         .map(
             link ->
