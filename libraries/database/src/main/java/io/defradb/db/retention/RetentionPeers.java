@@ -9,6 +9,7 @@ import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -53,6 +54,11 @@ public interface RetentionPeers {
         ? List.of()
         : List.of(
             new Hold(0, Set.of(), "this node has replicators, and replication is not running"));
+  }
+
+  /** Returns the name of an offline device that can get changes of a collection only here. */
+  default Optional<String> absentReader(Transaction transaction, CollectionVersion collection) {
+    return Optional.empty();
   }
 
   /**

@@ -105,8 +105,18 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
               }
               return true;
             });
-    if (!isForced && !transaction.undelivered(collection, null).isEmpty()) {
+    if (!isForced) {
+      requireDelivered(transaction);
+    }
+  }
+
+  private void requireDelivered(Transaction transaction) {
+    if (!transaction.undelivered(collection, null).isEmpty()) {
       throw needsForce("their changes have not been delivered");
+    }
+    String device = context.peers().absentReader(transaction, collection).orElse(null);
+    if (device != null) {
+      throw needsForce("the device " + device + " is offline, and may lack their changes");
     }
   }
 

@@ -178,6 +178,11 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   }
 
   @Override
+  public Optional<Instant> lastContact(PeerId member) {
+    return directory.contact(member).map(RegisteredDevice.Contact::time);
+  }
+
+  @Override
   public boolean mayHaveSupplied(String source, String receiver, long seq) {
     FleetState state = records.state().filter(FleetState::isHub).orElse(null);
     PeerId peer = PeerId.parse(source);

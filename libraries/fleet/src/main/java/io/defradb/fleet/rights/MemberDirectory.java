@@ -96,7 +96,7 @@ public final class MemberDirectory {
         .allMatch(peer -> contact(peer).filter(it -> !it.reported().isBefore(time)).isPresent());
   }
 
-  private Optional<RegisteredDevice.Contact> contact(PeerId peer) {
+  Optional<RegisteredDevice.Contact> contact(PeerId peer) {
     return registry
         .find(peer)
         .map(RegisteredDevice::contact)

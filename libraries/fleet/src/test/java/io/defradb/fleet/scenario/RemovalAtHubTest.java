@@ -4,6 +4,7 @@ import static io.defradb.replication.testing.RetentionNodes.READING;
 import static io.defradb.replication.testing.RetentionNodes.create;
 import static io.defradb.replication.testing.RetentionNodes.readings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
@@ -135,6 +136,24 @@ class RemovalAtHubTest {
     fleet.run(MemberAccount.OVERDUE);
 
     assertThat(readings(truncated)).hasSize(1);
+  }
+
+  @Test
+  void givenOneHub_whenAnOfflineDeviceLacksADocumentOfItsFlow_thenATruncationNeedsForce() {
+    String down = TWO_HUBS.replace("up}", "down, filter: 'name != \"z\"'}");
+    var fleet = new SimulatedFleet(1, down.replace(", {name: hub-b}", ""), true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    create(fleet.hub, "a");
+    fleet.run(SETTLING);
+    device.stop();
+    fleet.run(PROMPTLY);
+
+    create(fleet.hub, "z");
+    assertThat(fleet.hub.retention().truncate(READING, Principal.NODE, false)).isEqualTo(2);
+
+    create(fleet.hub, "b");
+    assertThatThrownBy(() -> fleet.hub.retention().truncate(READING, Principal.NODE, false))
+        .hasMessageContaining("the device pump is offline");
   }
 
   @Test

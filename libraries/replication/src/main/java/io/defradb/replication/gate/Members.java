@@ -53,6 +53,11 @@ public interface Members {
     return true;
   }
 
+  /** On a hub, returns when a device or another hub was last connected to any hub. */
+  default Optional<Instant> lastContact(PeerId member) {
+    return Optional.empty();
+  }
+
   /**
    * On a hub, returns whether a revoked member may have passed documents to another member that has
    * left. A hub counts if it was revoked at or after a log position, and a device if it has

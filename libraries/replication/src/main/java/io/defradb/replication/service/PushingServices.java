@@ -19,6 +19,7 @@ import io.defradb.replication.job.restore.HubWrites;
 import io.defradb.replication.job.restore.LostWrites;
 import io.defradb.replication.job.restore.SignedHeads;
 import io.defradb.replication.job.restore.TruncatedHistories;
+import io.defradb.replication.job.retention.AbsentReaders;
 import io.defradb.replication.job.retention.FetchFilter;
 import io.defradb.replication.job.retention.KeeperAudit;
 import io.defradb.replication.job.retention.NetworkRetention;
@@ -136,7 +137,13 @@ final class PushingServices implements AutoCloseable {
     audit = new KeeperAudit(host, database, context.scheduler());
     host.listen(audit);
     retention.connect(
-        new NetworkRetention(host, database, replicators, audit, recovery::isRecovering));
+        new NetworkRetention(
+            host,
+            database,
+            replicators,
+            audit,
+            new AbsentReaders(host, transport.views),
+            recovery::isRecovering));
     erasure =
         new ErasureExchange(
             host,

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +39,7 @@ public record NetworkRetention(
     Database database,
     Replicators replicators,
     KeeperAudit keeperAudit,
+    AbsentReaders absentReaders,
     Predicate<PeerId> isRecovering)
     implements RetentionPeers {
 
@@ -111,6 +113,11 @@ public record NetworkRetention(
                               + (host.isConnected(peer) ? "" : ", and is not connected"))));
     }
     return holds;
+  }
+
+  @Override
+  public Optional<String> absentReader(Transaction transaction, CollectionVersion collection) {
+    return absentReaders.find(transaction, collection);
   }
 
   @Override
