@@ -73,7 +73,8 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
         prepared
             .plan()
             .with(strandings(state).ofDescription(prepared.next(), devices))
-            .withWarnings(UnfitDevices.warnings(prepared.next(), devices));
+            .withWarnings(UnfitDevices.warnings(prepared.next(), devices))
+            .withWarnings(MovedHubs.warnings(state, prepared.next(), devices));
     return new Rollout.Prepared(plan, prepared.next());
   }
 

@@ -256,9 +256,7 @@ final class Reporter {
           "the node's identity is not the identity of its certificate; join with a new token");
     }
     Optional<String> group = state.group(self);
-    if (group.isPresent()
-        && state.charter().hubs().stream()
-            .noneMatch(hub -> group.equals(state.group(hub.toMember())))) {
+    if (group.isPresent() && state.hubsOf(group.get()).isEmpty()) {
       problems.add("no hub of the group " + group.get() + " has joined the fleet");
     }
   }

@@ -142,7 +142,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   }
 
   /** Returns a sentence if a device may no longer send documents that it has sent so far. */
-  private static Optional<String> narrowed(
+  private Optional<String> narrowed(
       Description current, Member before, Description next, Member after) {
     List<String> collections =
         current.collections().stream()
@@ -164,11 +164,17 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
                 + " are withheld unless its new flows include them.");
   }
 
-  private static Optional<String> sent(Description description, Member device, String collection) {
+  private Optional<String> sent(Description description, Member device, String collection) {
     Access access = description.access(device.role(), device.name(), device.labels(), collection);
-    return access
-        .up()
-        .filter(any -> access.mayWrite() && description.group(device.labels()).isPresent());
+    return access.up().filter(any -> access.mayWrite() && hasJoinedHub(description, device));
+  }
+
+  private boolean hasJoinedHub(Description description, Member device) {
+    Optional<String> group = description.group(device.labels());
+    return description.hubs().stream()
+        .filter(hub -> group.equals(Optional.of(hub.group())))
+        .anyMatch(
+            hub -> state.charter().hubs().stream().anyMatch(it -> it.name().equals(hub.name())));
   }
 
   private List<Stranding> find(Map<Member, String> effects) {

@@ -6,8 +6,10 @@ import io.defradb.fleet.signed.Certificate;
 import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.signed.Signed;
+import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -88,10 +90,22 @@ public record FleetState(
   /** Returns a hub's addresses in the description, or else those in the charter. */
   public PeerAddresses addresses(Charter.CharterHub hub) {
     return new PeerAddresses(
-        hub.peer(),
-        describedHub(hub.name())
-            .map(Hub::addresses)
-            .filter(addresses -> !addresses.isEmpty())
-            .orElse(hub.addresses()));
+        hub.peer(), description().map(it -> addresses(it, hub)).orElse(hub.addresses()));
+  }
+
+  /** Returns the addresses at which members dial a hub under a description. */
+  public static List<Multiaddr> addresses(Description description, Charter.CharterHub hub) {
+    return description.hubs().stream()
+        .filter(it -> it.name().equals(hub.name()) && !it.addresses().isEmpty())
+        .map(Hub::addresses)
+        .findFirst()
+        .orElse(hub.addresses());
+  }
+
+  /** Returns the hubs of a group that have joined. */
+  public List<Charter.CharterHub> hubsOf(String group) {
+    return charter().hubs().stream()
+        .filter(hub -> group(hub.toMember()).filter(group::equals).isPresent())
+        .toList();
   }
 }

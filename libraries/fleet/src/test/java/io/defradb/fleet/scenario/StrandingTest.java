@@ -75,6 +75,28 @@ class StrandingTest {
   }
 
   @Test
+  void givenDevices_whenAFileReplacesEveryAddressOfTheirHubs_thenItsPlanWarns() {
+    String typo = YAML.replace("name: hub-a", "name: hub-a, address: 'typo.example:9171'");
+    assertThat(hub.fleet().plan(typo, Principal.NODE).warnings()).isEmpty();
+
+    fleet.join("pump", "", NORTH);
+
+    assertThat(hub.fleet().plan(typo, Principal.NODE).warnings())
+        .singleElement()
+        .asString()
+        .contains("devices dial only the new addresses");
+  }
+
+  @Test
+  void givenAKnownBacklog_whenAFileMovesTheDeviceToAGroupWithoutAJoinedHub_thenItIsRejected() {
+    joinWithBacklog();
+    String moved =
+        YAML.replace("name: hub-b", "name: hub-b, group: n") + "groups: {n: {site: north}}";
+
+    assertStrands(() -> hub.fleet().apply(moved, 0, Principal.NODE), "Reading");
+  }
+
+  @Test
   void givenAKnownBacklog_whenAnOperationWouldStrandIt_thenNothingChangesUntilItHasArrived() {
     joinWithBacklog();
     String narrower = YAML.replace("${label.site}", "${label.site} and value < 5");
