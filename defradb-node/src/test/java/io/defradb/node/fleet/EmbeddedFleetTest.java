@@ -28,6 +28,7 @@ import io.defradb.objects.TypedCollection;
 import io.defradb.objects.Watch;
 import io.defradb.testing.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +40,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -205,6 +207,31 @@ class EmbeddedFleetTest {
       assertThat(tasks(hub()).list()).hasSize(2).containsExactlyInAnyOrderElementsOf(local.list());
       assertThat(conflicts.poll(1, TimeUnit.MINUTES).fields()).containsExactly("status");
     }
+  }
+
+  @Test
+  void givenAnOlderCopyOfAMember_whenTheSyncIsAwaited_thenItsLaterWritesHaveReturned()
+      throws Exception {
+    Path folder = root.resolve("device");
+    Path copy = root.resolve("copy");
+    device.sync().join(token("pump")).start().awaitSynced(PATIENCE);
+    device.close();
+    try (Stream<Path> files = Files.walk(folder)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(folder.relativize(file)));
+      }
+    }
+    reopen();
+    for (int i = 0; i < 200; i++) {
+      device.collection(Task.class).save(new Task("t" + i, "north", "open"));
+    }
+    device.sync().start().awaitSynced(PATIENCE);
+    device.close();
+
+    device = EmbeddedDatabase.open(copy);
+    device.sync().start().awaitSynced(PATIENCE);
+
+    assertThat(device.collection(Task.class).count()).isEqualTo(200);
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.defradb.fleet.embedded;
 
-import io.defradb.db.Database;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.fleet.flow.FlowStatus;
 import io.defradb.fleet.flow.Flows;
@@ -17,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Presents the flows of a device as a sync. */
 final class FleetDriver extends SyncDriver {
-  private final Database database;
+  private final LinkServices links;
   private final FleetServices fleet;
   private final MemberProgress progress;
 
   FleetDriver(LinkServices links, FleetServices fleet) {
     super(links, Set.of());
-    this.database = links.database();
+    this.links = links;
     this.fleet = fleet;
     this.progress = fleet.progress();
   }
@@ -36,7 +35,9 @@ final class FleetDriver extends SyncDriver {
         flows.account(),
         flows.backlog(),
         flows.connected().stream().map(PeerId::toString).toList(),
-        isDescribed && flows.isCaughtUp(),
+        isDescribed
+            && flows.isCaughtUp()
+            && flows.connected().stream().noneMatch(links::isRecoveringFrom),
         progress.problems(flows),
         progress.warnings(flows));
   }
@@ -76,7 +77,7 @@ final class FleetDriver extends SyncDriver {
       if (!status().problems().isEmpty()) {
         progress.retry();
       }
-      lastSeq = database.read(transaction -> transaction.log().newestSeq());
+      lastSeq = links.database().read(transaction -> transaction.log().newestSeq());
     }
 
     /** Takes the next step that is possible, and returns whether the database is synced. */
@@ -105,7 +106,8 @@ final class FleetDriver extends SyncDriver {
       return link.completedRound() >= round
           && hasRights != null
           && hasRights.getAsBoolean()
-          && !progress.isHubBehind();
+          && !progress.isHubBehind()
+          && !links.isRecoveringFrom(link.connection().remotePeer());
     }
   }
 }

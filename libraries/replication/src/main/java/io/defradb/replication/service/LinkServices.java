@@ -185,6 +185,11 @@ public final class LinkServices {
     pushing.recovery.resume(hub);
   }
 
+  /** Returns whether a peer may still return commits that a restore has taken from this node. */
+  public boolean isRecoveringFrom(PeerId peer) {
+    return pushing.replicators.peers().contains(peer) && pushing.recovery.isRecovering(peer);
+  }
+
   /** Returns the problems of the pushes to a peer. Reads the store. */
   public List<Problem> pushProblems(PeerId peer) {
     return pushing.status().stream()

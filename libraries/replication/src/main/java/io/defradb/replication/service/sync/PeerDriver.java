@@ -60,7 +60,7 @@ final class PeerDriver extends SyncDriver {
       if (!report.unmerged().isEmpty()) {
         pending = Math.max(pending, countWith(link, report.unmerged()));
       }
-      isCaughtUp &= report.isCaughtUp();
+      isCaughtUp &= report.isCaughtUp() && !isRecovering(link);
       problems.addAll(report.problems());
       warnings.addAll(report.warnings());
       PeerId peer = link.role.id();
@@ -119,7 +119,12 @@ final class PeerDriver extends SyncDriver {
     if (round == null) {
       rounds.put(link, link.state.requestRound());
     }
-    return isPulled;
+    return isPulled && !isRecovering(link);
+  }
+
+  private boolean isRecovering(PeerLink link) {
+    PeerId peer = link.role.id();
+    return peer != null && link.isConnected() && context.links().isRecoveringFrom(peer);
   }
 
   private boolean isPushed(PeerLink link, long lastSeq) {

@@ -28,7 +28,7 @@ final class StatusListeners {
   /** A pause is longer by this multiple of the time for which a large backlog was counted. */
   private static final int PAUSE_FACTOR = 10;
 
-  /** Acknowledgements of pushes raise no signal, so the status is also read at these intervals. */
+  /** Acknowledgements and the end of a recovery raise no signal, so the status is also polled. */
   private static final Duration PUSHING_INTERVAL = Duration.ofMillis(100);
 
   private static final Duration IDLE_INTERVAL = Duration.ofSeconds(30);
@@ -92,7 +92,8 @@ final class StatusListeners {
     try {
       SyncStatus status = driver.status();
       pause = pause.plusNanos(PAUSE_FACTOR * (System.nanoTime() - start));
-      if (status.pending() > 0 && !status.peers().isEmpty()) {
+      if (status.state() == SyncStatus.State.SYNCING
+          || (status.pending() > 0 && !status.peers().isEmpty())) {
         interval = status.problems().isEmpty() ? PUSHING_INTERVAL : PAUSE_MAX;
       }
       deliver(status);
