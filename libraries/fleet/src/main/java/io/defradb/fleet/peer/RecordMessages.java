@@ -109,7 +109,7 @@ record RecordMessages(Membership membership) {
           .sessions()
           .recordClockLag(session.peer(), Duration.between(responded, request.begun()));
     }
-    membership.records().merge(batch);
+    membership.records().receive(batch);
     if (!batch.assignments().isEmpty()) {
       membership.assignments().register();
     }

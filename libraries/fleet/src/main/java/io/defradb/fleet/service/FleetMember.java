@@ -248,13 +248,16 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   }
 
   private CompletionStage<Outcome> update() {
-    histories.record();
-    follower.follow();
-    DescriptionFollower.Progress progress = follower.progress();
-    if (progress.number() > 0 || !progress.error().isEmpty()) {
-      described.complete(null);
+    try {
+      histories.record();
+      follower.follow();
+      DescriptionFollower.Progress progress = follower.progress();
+      if (progress.number() > 0 || !progress.error().isEmpty()) {
+        described.complete(null);
+      }
+    } finally {
+      publish(); // the hubs must learn of a store that fails
     }
-    publish();
     return Outcome.DONE.now();
   }
 
@@ -269,6 +272,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     asHub.ifPresent(state -> exchange.watchCongestion());
     asHub.ifPresent(state -> exchange.setDelays(new HubDelays(state, membership, null)::ofDevice));
     exchange.update();
+    membership.records().save();
     membership.registry().save();
     membership
         .records()

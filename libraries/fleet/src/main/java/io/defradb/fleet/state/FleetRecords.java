@@ -16,14 +16,17 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the newest verified records of this node's fleet. A record is stored before it takes
- * effect. Thread-safe; only {@link #state} and {@link #sign} do not block.
+ * effect, except for a received revocation on a full disk. Thread-safe; only {@link #state} and
+ * {@link #sign} do not block.
  */
 public final class FleetRecords {
 
@@ -42,6 +45,7 @@ public final class FleetRecords {
   private final Signer key;
   private final PeerId self;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final Set<PeerId> unsavedRevocations = new TreeSet<>();
   private volatile @Nullable FleetState state;
   private volatile Arbiter arbiter = (charter, current, offered) -> offered;
 
@@ -124,6 +128,49 @@ public final class FleetRecords {
   }
 
   /**
+   * Merges the records of another member. If the disk is full, it throws, but the revocations take
+   * effect, and {@link #save} stores them later.
+   */
+  public synchronized void receive(RecordBatch batch) {
+    try {
+      merge(batch);
+    } catch (DefraException failure) {
+      if (failure.code() == ErrorCode.STORAGE_FULL) {
+        FleetState base = require();
+        hold(base, newRevocations(base.charter(), base, batch.revocations()));
+      }
+      throw failure;
+    }
+  }
+
+  private void hold(FleetState base, List<Signed<Revocation>> revoked) {
+    if (!revoked.isEmpty()) {
+      revoked.forEach(each -> unsavedRevocations.add(each.value().peer()));
+      state =
+          new FleetState(
+              self,
+              base.signedCharter(),
+              base.certificate(),
+              base.signedDescription(),
+              base.revocations().with(revoked),
+              base.assignments());
+      listeners.forEach(Runnable::run);
+    }
+  }
+
+  /** Stores the revocations that are only in memory, unless the disk is still full. */
+  public synchronized void save() {
+    List<FleetStore.Change> changes =
+        unsavedRevocations.stream()
+            .flatMap(peer -> require().revocations().records().find(peer).stream())
+            .map(FleetRecords::revocation)
+            .toList();
+    if (store.writeUnlessFull(changes)) {
+      unsavedRevocations.clear();
+    }
+  }
+
+  /**
    * Merges records like {@link #merge(RecordBatch)}. The first batch needs a charter. The first
    * batch of another fleet replaces all records.
    */
@@ -150,9 +197,7 @@ public final class FleetRecords {
       changes.add(change(FleetStore.Table.DESCRIPTION, Bytes.EMPTY, description));
     }
     List<Signed<Revocation>> revoked = newRevocations(charter.value(), base, batch.revocations());
-    revoked.forEach(
-        each ->
-            changes.add(change(FleetStore.Table.REVOCATION, each.value().peer().bytes(), each)));
+    revoked.forEach(each -> changes.add(revocation(each)));
     List<Signed<Certificate>> assigned = newAssignments(charter.value(), base, batch.assignments());
     assigned.forEach(each -> changes.add(assignment(each)));
     if (changes.isEmpty()) {
@@ -173,6 +218,10 @@ public final class FleetRecords {
 
   private static FleetStore.Change change(FleetStore.Table table, Bytes name, Signed<?> signed) {
     return new FleetStore.Change(table, name, signed.record().toFields());
+  }
+
+  private static FleetStore.Change revocation(Signed<Revocation> signed) {
+    return change(FleetStore.Table.REVOCATION, signed.value().peer().bytes(), signed);
   }
 
   private static FleetStore.Change assignment(Signed<Certificate> signed) {
@@ -277,9 +326,7 @@ public final class FleetRecords {
             .filter(each -> isOrphan(charter, each))
             .map(each -> signAgain(SignedRecord.Kind.REVOCATION, charter, each))
             .toList();
-    revoked.forEach(
-        each ->
-            changes.add(change(FleetStore.Table.REVOCATION, each.value().peer().bytes(), each)));
+    revoked.forEach(each -> changes.add(revocation(each)));
     List<Signed<Certificate>> assigned =
         current.assignments().all().stream()
             .filter(each -> isOrphan(charter, each))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.testing.SimulatedFleet;
@@ -135,6 +136,31 @@ class MemberHealthTest {
     full.disk().setFull(false);
     two.awaitState(panel, "panel", MemberStatus.State.OK);
     assertThat(panel.replica().state().get("Reading")).hasSize(1);
+  }
+
+  @Test
+  void givenAFullHub_whenTheOtherHubRevokesADevice_thenItRejectsTheDeviceAndStoresThatLater() {
+    var two = new SimulatedFleet(1, YAML.replace("hub-a}", "hub-a}, {name: hub-b}"), true);
+    SimulatedMember full = two.joinHub("hub-b");
+    SimulatedMember valve = two.join("valve", "", Map.of());
+    two.run(Duration.ofMinutes(2));
+
+    full.disk().setFull(true);
+    two.hub.fleet().revoke("valve", true, Confirmation.GIVEN);
+    two.run(Duration.ofSeconds(15));
+    assertThat(SimulatedFleet.find(full, "valve").orElseThrow().state())
+        .isEqualTo(MemberStatus.State.REVOKED);
+    assertThat(full.host().isConnected(valve.id())).isFalse();
+    assertThat(SimulatedFleet.find(two.hub, "hub-b").orElseThrow().state())
+        .isEqualTo(MemberStatus.State.FAILING);
+
+    List.of(two.hub, valve).forEach(SimulatedMember::kill);
+    full.disk().setFull(false);
+    two.run(Duration.ofSeconds(10));
+    full.kill();
+    full.start();
+    assertThat(SimulatedFleet.find(full, "valve").orElseThrow().state())
+        .isEqualTo(MemberStatus.State.REVOKED);
   }
 
   @Test
