@@ -235,6 +235,19 @@ class EmbeddedFleetTest {
   }
 
   @Test
+  void givenATruncationOfATypeThatFlowsDown_whenTheSyncIsAwaited_thenItsDocumentsHaveReturned()
+      throws Exception {
+    Sync sync = device.sync().join(token("pump")).start();
+    tasks(hub()).save(new Task("a", "north", "open"));
+    sync.awaitSynced(PATIENCE);
+
+    assertThat(device.retention().truncate("Task", true)).isOne();
+    sync.awaitSynced(PATIENCE);
+
+    assertThat(device.collection(Task.class).count()).isOne();
+  }
+
+  @Test
   void givenTwoHubs_whenTheConnectedHubStops_thenTheOtherHasAllDocuments() throws Exception {
     startHub("hub-b", invite("hub-b", "hub", Duration.ofHours(1)).token());
     try (Sync sync = device.sync().join(token("pump")).start()) {

@@ -2,6 +2,8 @@ package io.defradb.replication.job.follow;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.transport.EventLoop;
@@ -37,6 +39,7 @@ public final class LogFollower {
   private final IncomingDocuments incoming;
   private final RetryTimer retries;
   private Bytes position;
+  private long truncatedAt;
   private long round;
   private boolean isWoken;
   private boolean isCaughtUp;
@@ -84,6 +87,7 @@ public final class LogFollower {
             database, fetcher, connection.remotePeer(), problems, listener::receiving);
     this.retries = new RetryTimer(scheduler, Backoff.LINK);
     this.position = records.position(connection.remotePeer());
+    this.truncatedAt = records.truncatedAt();
   }
 
   /**
@@ -146,6 +150,7 @@ public final class LogFollower {
     }
     Duration timeout = isRetryNeeded ? retries.left() : polling.timeout();
     var request = new PageRequest(listener.collections(), round, hasTypes);
+    restartIfTruncated(request.collections);
     waiting = mayWait ? request : null;
     scope.after(
         client.changes(
@@ -155,6 +160,23 @@ public final class LogFollower {
                 mayWait ? timeout : Duration.ZERO,
                 polling.omitsOwn() && hasListed)),
         request::received);
+  }
+
+  /** Lets the peer list its documents again if this node has truncated a pulled collection. */
+  private void restartIfTruncated(List<FollowedCollection> collections) {
+    try (Transaction transaction = records.database().begin(true)) {
+      long last =
+          collections.stream()
+              .filter(FollowedCollection::isPulled)
+              .mapToLong(
+                  it -> new RetentionRecords(transaction, it.version()).get(Figure.TRUNCATED_AT))
+              .reduce(0, Math::max);
+      if (last > truncatedAt) {
+        records.noteTruncation(last);
+        truncatedAt = last;
+        position = Bytes.EMPTY;
+      }
+    }
   }
 
   /** A request for a page, and the processing of the response. */

@@ -18,6 +18,7 @@ public record SyncRecords(Database database) {
   private static final int POSITIONS_MAX = 1024;
 
   private static final String POSITION = "p";
+  private static final String TRUNCATION = "t";
 
   /** Returns the position in a peer's changes; empty = the beginning. */
   Bytes position(PeerId peer) {
@@ -37,6 +38,18 @@ public record SyncRecords(Database database) {
   /** Removes the position in a peer's changes. */
   public void forgetPosition(PeerId peer) {
     delete(POSITION + peer);
+  }
+
+  /** Returns the second of the last truncation that the positions account for; 0 = none. */
+  long truncatedAt() {
+    Bytes stored = get(TRUNCATION);
+    return stored.isEmpty() ? 0 : Long.parseLong(stored.toUtf8());
+  }
+
+  /** Removes all positions, because a truncation has removed documents that they cover. */
+  void noteTruncation(long epochSecond) {
+    keys(POSITION).forEach(this::delete);
+    put(TRUNCATION, Bytes.utf8(Long.toString(epochSecond)));
   }
 
   /** Returns the value of a key; empty if it has none. */
