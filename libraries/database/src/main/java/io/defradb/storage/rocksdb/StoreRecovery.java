@@ -87,7 +87,7 @@ final class StoreRecovery {
     if (check.hasLoss()) {
       deferred.add(policy.afterLoss());
     }
-    DefraException full = isReadable ? space.shortage(0) : null;
+    DefraException full = isReadable && !fitsIntoReserve() ? space.shortage(0) : null;
     if (full == null) {
       reader.close();
       try {
@@ -105,6 +105,14 @@ final class StoreRecovery {
     LOG.atWarn()
         .addKeyValue("Error", full.getMessage())
         .log("The disk is full, the store is read-only until there is space");
+  }
+
+  /**
+   * Returns whether writes that free space remain possible after an opening has flushed the logs.
+   */
+  private boolean fitsIntoReserve() {
+    return space.hasHalfReserve(
+        StoreFolder.logs(directory).stream().mapToLong(log -> log.toFile().length()).sum());
   }
 
   private RocksDbInstance openReadOnly() {

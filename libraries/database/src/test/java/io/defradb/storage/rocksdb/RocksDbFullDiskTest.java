@@ -161,6 +161,26 @@ class RocksDbFullDiskTest {
   }
 
   @Test
+  void givenMostOfTheReserve_whenOpened_thenItAcceptsOnlyWritesThatFreeSpace() throws Exception {
+    var settings = new RocksDbSettings(MIB, 2 * MIB, 16 * MIB, null);
+    Path data = directory.resolve("data");
+    try (KeyValueStore store = RocksDbStore.open(data, StoreUnderKill.COLUMNS, settings)) {
+      write(store);
+    }
+    leaveFree(15 * MIB);
+    var removal = new WriteBatch().delete(StoreUnderKill.SCAN, new byte[] {-1});
+    removal.setFreeingSpace(true);
+
+    try (KeyValueStore store = RocksDbStore.open(data, StoreUnderKill.COLUMNS, settings)) {
+      store.write(removal, Durability.SYNC);
+
+      assertThatThrownBy(() -> write(store)).hasMessageContaining(KeyValueStore.FULL_DISK);
+      assertThat(store.failure().map(DefraException::code)).contains(ErrorCode.STORAGE_FULL);
+      assertExactlyTheAcknowledged(store);
+    }
+  }
+
+  @Test
   void givenAReserve_whenTheDiskFills_thenWritesAreRefusedAndContinueLater() throws Exception {
     fillsAndRecovers(8 * MIB);
   }
