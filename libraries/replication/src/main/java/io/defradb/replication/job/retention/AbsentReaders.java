@@ -32,7 +32,7 @@ public record AbsentReaders(Host host, Views views) {
   /** Returns the name of such a device. It reads the heads of the whole collection. */
   Optional<String> find(Transaction transaction, CollectionVersion collection) {
     List<Reader> readers = readers(transaction, collection);
-    var found = new AtomicReference<Optional<String>>(Optional.empty());
+    var found = new AtomicReference<String>();
     if (!readers.isEmpty()) {
       transaction
           .commits()
@@ -41,11 +41,11 @@ public record AbsentReaders(Host host, Views views) {
               ChainHeads.COLLECTION,
               null,
               (docId, heads) -> {
-                found.set(lacking(readers, transaction, collection, docId));
-                return found.get().isEmpty();
+                lacking(readers, transaction, collection, docId).ifPresent(found::set);
+                return found.get() == null;
               });
     }
-    return found.get();
+    return Optional.ofNullable(found.get());
   }
 
   private static Optional<String> lacking(
