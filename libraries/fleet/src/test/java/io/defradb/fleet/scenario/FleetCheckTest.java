@@ -789,6 +789,11 @@ class FleetCheckTest {
     write(hub, "north", 3);
     settle();
     lose(panel);
+    ConflictRetry.OWN.commit( // a known truncation would let the device pull without a check
+        panel.replica().database(),
+        it ->
+            new RetentionRecords(it, it.catalog().requireByName(NOTE))
+                .set(RetentionRecords.Figure.TRUNCATED_AT, 0));
     panel.kill();
     panel.start();
     fleet.run(Duration.ofSeconds(5));
