@@ -96,7 +96,8 @@ final class ErasureJson {
     }
     json.name("topics").beginArray();
     for (ErasureStatus.Topic topic : topics) {
-      json.beginObject().name("connector").string(topic.connector());
+      json.beginObject().name("peerID").string(topic.peerId());
+      json.name("connector").string(topic.connector());
       json.name("topic").string(topic.name()).name("settled").bool(topic.isSettled());
       if (!topic.detail().isEmpty()) {
         json.name("detail").string(topic.detail());

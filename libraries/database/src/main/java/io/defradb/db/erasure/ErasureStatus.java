@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param signer the peer ID of the node that has issued the order
  * @param nodes this node, followed by the nodes that have had the documents or may have had them
  * @param consumers the consumers of this node's change feed, and whether each has read the erasure
- * @param topics the topics in which connectors of this node have ever published the collection
+ * @param topics the topics in which the connectors of this node and of the confirming nodes have
+ *     ever published the collection
  */
 public record ErasureStatus(
     ErasureOrder order,
@@ -55,15 +56,24 @@ public record ErasureStatus(
   /**
    * One topic of a source connector.
    *
+   * @param peerId the node that the connector reads
    * @param isSettled whether the order no longer waits for the topic
    * @param detail a cause and a remedy; may be empty
    */
-  public record Topic(String connector, String name, boolean isSettled, String detail) {}
+  public record Topic(
+      String peerId, String connector, String name, boolean isSettled, String detail) {}
 
   /** Returns whether only forgotten nodes may have a copy, and all consumers know the erasure. */
   public boolean isComplete() {
     return !consumers.containsValue(false)
         && topics.stream().allMatch(Topic::isSettled)
         && nodes.stream().allMatch(node -> node.state.isSettled());
+  }
+
+  /** Returns whether a peer other than this node is among the nodes, or has one of the topics. */
+  boolean namesOther(String peerId) {
+    return !nodes.get(0).peerId.equals(peerId)
+        && (nodes.stream().anyMatch(node -> node.peerId.equals(peerId))
+            || topics.stream().anyMatch(topic -> topic.peerId.equals(peerId)));
   }
 }

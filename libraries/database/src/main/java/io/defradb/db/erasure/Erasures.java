@@ -248,9 +248,7 @@ public final class Erasures {
     for (List<ErasureStatus> page = list("", PAGE);
         !page.isEmpty();
         page = list(page.get(page.size() - 1).order().id(), PAGE)) {
-      if (page.stream()
-          .flatMap(status -> status.nodes().stream().skip(1))
-          .anyMatch(node -> node.peerId().equals(peerId))) {
+      if (page.stream().anyMatch(status -> status.namesOther(peerId))) {
         return true;
       }
     }

@@ -3,6 +3,7 @@ package io.defradb.db.erasure;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.DocumentTrace.Evidence;
+import io.defradb.db.feed.Publications;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.db.reclaim.Reclaimer;
@@ -35,6 +36,7 @@ public final class OrderProcessor {
   private final Reclaimer reclaimer;
   private final InstantSource clock;
   private final Supplier<ErasurePeers> peers;
+  private final ReceiptRenewal renewal;
 
   OrderProcessor(
       StoreDatabase database,
@@ -45,6 +47,7 @@ public final class OrderProcessor {
     this.reclaimer = reclaimer;
     this.clock = clock;
     this.peers = peers;
+    this.renewal = new ReceiptRenewal(database, clock);
   }
 
   /** Runs a transaction that also works on a nearly full disk. */
@@ -181,6 +184,9 @@ public final class OrderProcessor {
         confirm(id);
       }
     }
+    if (renewal.run()) {
+      peers.get().journalChanged();
+    }
   }
 
   private void confirm(String id) {
@@ -201,6 +207,7 @@ public final class OrderProcessor {
           new ErasureRecords(transaction.local()).complete(receipt);
           return true;
         });
+    renewal.watch(receipt);
     peers.get().journalChanged();
   }
 
@@ -226,7 +233,8 @@ public final class OrderProcessor {
         clock.instant(),
         others.cardinality(),
         countKept(transaction, order.collectionId(), order.select(others)),
-        named(transaction, holders.orElse(null)));
+        named(transaction, holders.orElse(null)),
+        accepted.isEmpty() ? List.of() : TopicReceipt.of(transaction, order));
   }
 
   /**
@@ -266,7 +274,10 @@ public final class OrderProcessor {
     if (collection == null) {
       return 0;
     }
-    boolean hasReaders = !transaction.local().list(Space.FEED_CONSUMER, new byte[0], 1).isEmpty();
+    boolean hasReaders =
+        !transaction.local().list(Space.FEED_CONSUMER, new byte[0], 1).isEmpty()
+            || Publications.of(transaction.local(), collection.name()).stream()
+                .anyMatch(it -> !it.isReleased());
     if (hasReaders
         && new RetentionRecords(transaction, collection).get(Figure.UNMARKED_UNTIL) > 0) {
       return docIds.size(); // any of them may have been here
@@ -301,7 +312,7 @@ public final class OrderProcessor {
     }
   }
 
-  private static boolean add(ErasureRecords records, Signed signed, int perOrderMax) {
+  private boolean add(ErasureRecords records, Signed signed, int perOrderMax) {
     Receipt receipt = Receipt.decode(signed.payload());
     String id = receipt.orderId();
     boolean isNew =
@@ -311,8 +322,22 @@ public final class OrderProcessor {
                 .map(receipt::replaces)
                 .orElseGet(() -> perOrderMax == 0 || records.countReceipts(id) < perOrderMax);
     if (isNew) {
+      records
+          .receipt(id, signed.signer())
+          .ifPresent(former -> keepHolders(records, former, receipt));
       records.putReceipt(id, signed);
     }
     return isNew;
+  }
+
+  /** Remembers the nodes that a replaced receipt has named, because its signer may be restored. */
+  private void keepHolders(ErasureRecords records, Receipt former, Receipt next) {
+    Set<String> dropped = new TreeSet<>(former.peers().keySet());
+    dropped.removeAll(next.peers().keySet());
+    dropped.remove(peers.get().self());
+    Set<String> holders = records.holders(next.orderId()).orElse(null);
+    if (holders != null && holders.addAll(dropped)) {
+      records.setHolders(next.orderId(), holders);
+    }
   }
 }

@@ -5,9 +5,7 @@ import io.defradb.db.erasure.ErasureStatus.Node;
 import io.defradb.db.erasure.ErasureStatus.State;
 import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.FeedConsumer;
-import io.defradb.db.feed.Publication;
 import io.defradb.db.feed.Publications;
-import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -78,19 +76,13 @@ final class StatusReader {
                   node.peerId(), node.name(), State.FORGOTTEN, null, "it may still have a copy")
               : found);
     }
-    String collection =
-        transaction
-            .catalog()
-            .activeById(order.collectionId())
-            .map(CollectionVersion::name)
-            .orElse(order.collection());
-    List<ErasureStatus.Topic> topics =
-        Publications.of(transaction.local(), collection).stream()
-            .filter(publication -> !publication.isReleased())
-            .map(publication -> topic(publication, appliedSeq))
-            .toList();
+    List<TopicReceipt> ownTopics = TopicReceipt.of(transaction, order);
+    List<ErasureStatus.Topic> topics = new ArrayList<>();
+    ownTopics.forEach(it -> topics.add(topic(peers.self(), it, it.detail())));
+    receipts.forEach((peer, receipt) -> topics.addAll(topicsOf(peer, receipt, appliedSeq)));
+    String collection = TopicReceipt.collectionName(transaction, order);
     return new ErasureStatus(
-        order, signer, nodes, consumers(collection, appliedSeq, topics), topics);
+        order, signer, nodes, consumers(collection, appliedSeq, ownTopics), topics);
   }
 
   private boolean isForAnotherCollection(ErasureOrder order) {
@@ -160,28 +152,27 @@ final class StatusReader {
     return new Node(node.peerId(), node.name(), state, null, node.blockingReason());
   }
 
-  private static ErasureStatus.Topic topic(Publication publication, long seq) {
-    String connector = publication.connector();
-    if (publication.hasErased(seq)) {
-      return new ErasureStatus.Topic(connector, publication.topic(), true, "");
+  /** Returns the topics of another node, unless the operator has stopped waiting for it. */
+  private List<ErasureStatus.Topic> topicsOf(String peer, Receipt receipt, long appliedSeq) {
+    if (isForgotten(known.getOrDefault(peer, ErasurePeers.Node.of(peer, true)), appliedSeq)) {
+      return List.of();
     }
-    String cause =
-        publication.obstacle().isEmpty()
-            ? "the connector has not published the erasure in this topic. Run it, or remove"
-            : "the erasure may miss the keys of the documents, because the connector has used "
-                + publication.obstacle()
-                + ". Remove";
+    String place =
+        " at the connector's node. If that node is gone, run `defradb client erase forget "
+            + peer
+            + "`";
+    return receipt.topics().stream()
+        .map(it -> topic(peer, it, it.isSettled() ? "" : it.detail() + place))
+        .toList();
+  }
+
+  private static ErasureStatus.Topic topic(String peer, TopicReceipt topic, String detail) {
     return new ErasureStatus.Topic(
-        connector,
-        publication.topic(),
-        false,
-        cause
-            + " the records yourself and confirm that with DELETE /api/v0/changes/consumers/"
-            + connector);
+        peer, topic.connector(), topic.topic(), topic.isSettled(), detail);
   }
 
   private SortedMap<String, Boolean> consumers(
-      String collection, long seq, List<ErasureStatus.Topic> topics) {
+      String collection, long seq, List<TopicReceipt> topics) {
     SortedMap<String, Boolean> read = new TreeMap<>();
     consumers.stream()
         .filter(consumer -> consumer.mayRead(collection))
@@ -197,14 +188,14 @@ final class StatusReader {
    * Returns whether a consumer belongs to a connector whose topics are settled. Without heartbeats,
    * its lease stays at the offset of its least busy collection or shard.
    */
-  private boolean hasPublished(@Nullable DeliveryReport report, List<ErasureStatus.Topic> topics) {
+  private boolean hasPublished(@Nullable DeliveryReport report, List<TopicReceipt> topics) {
     if (report == null) {
       return false;
     }
-    List<ErasureStatus.Topic> own =
+    List<TopicReceipt> own =
         topics.stream().filter(topic -> topic.connector().equals(report.connector())).toList();
     return !own.isEmpty()
-        && own.stream().allMatch(ErasureStatus.Topic::isSettled)
+        && own.stream().allMatch(TopicReceipt::isSettled)
         && Publications.cover(transaction.local(), report);
   }
 }

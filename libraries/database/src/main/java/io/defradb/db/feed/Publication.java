@@ -5,6 +5,7 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -46,6 +47,13 @@ public record Publication(
   /** Returns whether the erasures up to a log entry no longer wait for this topic. */
   public boolean hasErased(long seq) {
     return seq <= settledThrough || (obstacle.isEmpty() && seq <= lowestPosition());
+  }
+
+  /** Returns whether this is an earlier record, with the same or further positions. */
+  boolean continues(Publication earlier) {
+    return Arrays.equals(key(), earlier.key())
+        && isReleased == earlier.isReleased
+        && lowestPosition() >= earlier.lowestPosition();
   }
 
   boolean hasPosition(int shard) {

@@ -7,6 +7,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Stores the {@link Publication}s of source connectors. */
 public final class Publications {
@@ -17,6 +18,17 @@ public final class Publications {
   /** Returns the publications of a collection, given by name. */
   public static List<Publication> of(LocalState local, String collection) {
     return list(local, new ByteSink().text(collection).toBytes());
+  }
+
+  /** Returns the publications of all collections. */
+  public static List<Publication> all(LocalState local) {
+    return list(local, new byte[0]);
+  }
+
+  /** Returns whether no erasure waits for the later publications that the earlier have settled. */
+  public static boolean haveOnlyAdvanced(List<Publication> earlier, List<Publication> later) {
+    return earlier.size() == later.size()
+        && IntStream.range(0, later.size()).allMatch(i -> later.get(i).continues(earlier.get(i)));
   }
 
   /**
@@ -67,7 +79,7 @@ public final class Publications {
    * Ends the wait of erasures for a connector. If it reports again, those after {@code seq} wait.
    */
   static void release(LocalState local, String connector, long seq) {
-    for (Publication publication : list(local, new byte[0])) {
+    for (Publication publication : all(local)) {
       if (publication.connector().equals(connector) && !publication.isReleased()) {
         local.put(Space.PUBLICATION, publication.key(), publication.released(seq).value());
       }

@@ -112,6 +112,60 @@ class PeerErasureTest extends RetentionNodes {
         .containsEntry("lake-1", false);
   }
 
+  @Test
+  void givenAConnectorAtAnotherNode_whenItHasNotPublishedTheErasure_thenTheOrderWaitsForIt() {
+    DocId ann = replicated("Ann");
+    notePublished(edge.feed(), 1);
+    String order = erase(hub, ann);
+    run(10);
+
+    ErasureStatus status = hub.erasures().status(order);
+    assertThat(state(hub, order, edge)).isEqualTo(State.CONFIRMED);
+    assertThat(status.isComplete()).isFalse();
+    assertThat(status.topics())
+        .singleElement()
+        .matches(it -> it.peerId().equals(edge.id().toString()) && it.name().equals("readings"));
+
+    edge.kill();
+    edge.start();
+    replicated("Bob");
+    notePublished(edge.feed(), edge.feed().info().newestSeq());
+    run(10);
+
+    assertThat(hub.erasures().status(order).isComplete()).isTrue();
+    assertThat(hub.erasures().status(order).topics()).hasSize(1);
+  }
+
+  @Test
+  void givenAConnectorThatMovesToANodeAfterItsReceipt_thenTheOrderWaitsUntilItIsReleased() {
+    String order = erase(hub, replicated("Ann"));
+    run(10);
+    assertThat(hub.erasures().status(order).isComplete()).isTrue();
+
+    notePublished(edge.feed(), 1);
+    run(10);
+    assertThat(hub.erasures().status(order).isComplete()).isFalse();
+
+    edge.feed().unregister("lake");
+    run(10);
+    assertThat(hub.erasures().status(order).isComplete()).isTrue();
+  }
+
+  @Test
+  void givenAnUnsettledTopicOfADeadNode_whenTheNodeIsForgotten_thenTheOrderIsComplete() {
+    DocId ann = replicated("Ann");
+    notePublished(edge.feed(), 1);
+    String order = erase(hub, ann);
+    run(10);
+    edge.kill();
+    assertThat(hub.erasures().status(order).topics().get(0).detail())
+        .contains("erase forget " + edge.id());
+
+    hub.erasures().forget(edge.id().toString());
+
+    assertThat(hub.erasures().status(order).isComplete()).isTrue();
+  }
+
   private static void registerTask(Feed feed, int shard) {
     var delivered = Map.of(READING, new Deliveries.Delivered(0, 0, ""));
     var report = new DeliveryReport("lake", feed.id(), 2, Set.of(shard), delivered);
