@@ -78,7 +78,7 @@ class AccidentsTest {
   @Test
   void givenARestoredNode_whenItsSweepIsConfirmed_thenTheTotalsLoseTheMissingDocuments() {
     topology = FleetTotals.topology("in", "out", "region", List.of("n"));
-    start(new Rows(new SweepRule(50, Set.of("g:1"), ""), false, Set.of(), Set.of()));
+    start(new Rows(new SweepRule(50, Set.of("in:g:1"), ""), false, Set.of(), Set.of()));
     send("f", "c", 5, "a", "b", "c");
     pipe.send("in", key("a"), next("g", "r", 1), "defradb.partial", "true");
     end("g", 1, "f", true, "defradb.partial", "true");
@@ -93,7 +93,7 @@ class AccidentsTest {
     send("f", "c", 1, "a");
     end("f", 9, "", true);
 
-    assertThatThrownBy(this::awaitSweeps).hasStackTraceContaining("--confirmed-sweeps f:9");
+    assertThatThrownBy(this::awaitSweeps).hasStackTraceContaining("--confirmed-sweeps in:f:9");
     assertThat(pipe.table("out")).containsEntry("a", json("{'n':1}"));
   }
 

@@ -193,10 +193,14 @@ class SweepTest extends LakeFixture {
   void givenMostRowsAreMissing_thenTheWriterStopsUntilTheSweepIsConfirmed() throws Exception {
     topic.endSnapshot(COMPLETE);
 
-    assertThatThrownBy(() -> write(0, 1)).hasMessageContainingAll("3 of 4 rows", "add restored:3");
+    assertThatThrownBy(() -> write(0, 1))
+        .hasMessageContainingAll("3 of 4 rows", "add shop.User:restored:3");
     assertThat(lake.users()).isEqualTo(ALL);
 
-    lake.settings.put("iceberg.tables.confirmed-sweeps", "restored:3");
+    lake.settings.put("iceberg.tables.confirmed-sweeps", "shop.Order:restored:3");
+    assertThatThrownBy(() -> write(0, 1)).hasMessageContaining("3 of 4 rows");
+
+    lake.settings.put("iceberg.tables.confirmed-sweeps", "shop.User:restored:3");
     write(0, 1);
     assertThat(lake.users()).containsExactly("a Ann 1");
   }

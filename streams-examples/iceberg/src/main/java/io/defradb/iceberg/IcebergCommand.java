@@ -132,7 +132,7 @@ public final class IcebergCommand {
     @Option(
         names = "--confirmed-sweeps",
         split = ",",
-        description = "Snapshots that may remove any share, like iceberg.tables.confirmed-sweeps.")
+        description = "Sweeps that may remove any share, like iceberg.tables.confirmed-sweeps.")
     Set<String> confirmedSweeps = new HashSet<>();
 
     @Option(

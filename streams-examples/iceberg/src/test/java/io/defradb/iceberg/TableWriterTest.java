@@ -168,7 +168,8 @@ class TableWriterTest {
   void givenASnapshotThatLacksMostRows_whenItEnds_thenTheMessageNamesTheFlag() {
     Exception failure = catchException(() -> write(() -> send(0, CREATED), () -> sendEnd(1)));
 
-    assertThat(IcebergCommand.withFlags(failure)).contains("add f:9 to --confirmed-sweeps");
+    assertThat(IcebergCommand.withFlags(failure))
+        .contains("add defradb.User:f:9 to --confirmed-sweeps");
   }
 
   @Test

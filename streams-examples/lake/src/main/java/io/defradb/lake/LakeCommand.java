@@ -91,7 +91,7 @@ public final class LakeCommand {
     @Option(
         names = "--confirmed-sweeps",
         split = ",",
-        description = "Snapshots that may remove any share.")
+        description = "Sweeps that may remove any share.")
     Set<String> confirmedSweeps = new HashSet<>();
 
     @Option(

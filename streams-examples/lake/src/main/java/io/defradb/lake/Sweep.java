@@ -76,9 +76,10 @@ final class Sweep {
             otherFeeds,
             snapshot.id());
       }
-      if (!rule.permits(snapshot, missing, covered)) {
+      String id = snapshot.sweepId(collection.getFileName().toString());
+      if (!rule.permits(id, missing, covered)) {
         throw new LakeException(
-            SweepRule.question(collection.toString(), snapshot, missing, covered), null);
+            SweepRule.question(collection.toString(), id, missing, covered), null);
       }
       if (missing > 0) {
         CollectionFiles.write(

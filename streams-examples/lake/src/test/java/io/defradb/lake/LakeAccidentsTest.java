@@ -81,7 +81,7 @@ class LakeAccidentsTest {
   @Test
   void givenSnapshotsThatAreIncompleteOrOfAnotherNodeOrShard_whenEnded_thenAllStay()
       throws Exception {
-    confirmed = Set.of("f:9", "g:9");
+    confirmed = Set.of("User:f:9", "User:g:9");
     create("a"); // The CRC-32 of this DocID is odd.
     marker("end", 9, "0/1", "", false);
     marker("end", 9, "0/2", "", true);
@@ -100,9 +100,10 @@ class LakeAccidentsTest {
     send("r", "a", 1, "'a'", "asOf", "1", "partial", "true");
     marker("end", 1, "0/1", "f", true);
 
-    assertThatThrownBy(() -> run(0)).hasMessageContainingAll("2 of 3", "--confirmed-sweeps g:1");
+    assertThatThrownBy(() -> run(0))
+        .hasMessageContainingAll("2 of 3", "--confirmed-sweeps User:g:1");
     assertThat(names()).containsExactly("a", "b", "c");
-    confirmed = Set.of("g:1");
+    confirmed = Set.of("User:g:1");
     run(0);
     assertThat(names()).containsExactly("a");
   }

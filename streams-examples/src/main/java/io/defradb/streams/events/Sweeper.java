@@ -170,8 +170,9 @@ final class Sweeper {
       if (nextPage.isEmpty()) {
         long missing = missingByFeed.values().stream().mapToLong(Long::longValue).sum();
         String name = "partition " + partition + " of the table";
-        if (!safeguards.rows().sweeps().permits(snapshot, missing, covered)) {
-          throw new IllegalStateException(SweepRule.question(name, snapshot, missing, covered));
+        if (!safeguards.rows().sweeps().permits(snapshot.sweepId(events), missing, covered)) {
+          throw new IllegalStateException(
+              SweepRule.question(name, snapshot.sweepId(events), missing, covered));
         }
         LOG.info(
             "Removing {} rows that the snapshot {} lacks from {}", missing, snapshot.id(), name);

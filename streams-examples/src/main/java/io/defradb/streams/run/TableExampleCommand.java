@@ -22,7 +22,7 @@ public abstract class TableExampleCommand extends ExampleCommand {
       names = "--confirmed-sweeps",
       paramLabel = "ID",
       split = ",",
-      description = "Snapshots that may remove any share.")
+      description = "Sweeps that may remove any share.")
   private Set<String> confirmedSweeps = new HashSet<>();
 
   @Option(names = "--keep-former-feeds", description = "Keep the rows when a new feed begins.")

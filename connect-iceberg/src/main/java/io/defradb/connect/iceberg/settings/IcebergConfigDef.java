@@ -108,7 +108,7 @@ public final class IcebergConfigDef {
         "",
         null,
         Importance.LOW,
-        "IDs of snapshots that may remove any share of the rows. The failure of a task names the ID.");
+        "IDs of sweeps that may remove any share of the rows. The failure of a task names the ID.");
   }
 
   private void defineCatalog() {

@@ -169,13 +169,14 @@ final class Sweep {
 
   private void requirePermission(
       TableVersion version, SnapshotCoverage snapshot, long count, long covered) {
-    if (!options.sweeps().permits(snapshot, count, covered)) {
+    String id = snapshot.sweepId(version.position().topic());
+    if (!options.sweeps().permits(id, count, covered)) {
       throw version.unusable(
           ("has %d of %d rows that a complete snapshot of its node lacks. No row was removed,"
                   + " because the table may be their only copy. To remove them, add %s to"
                   + " iceberg.tables.confirmed-sweeps. To keep them, set"
                   + " iceberg.tables.max-sweep-percent=0")
-              .formatted(count, covered, snapshot.id()));
+              .formatted(count, covered, id));
     }
   }
 

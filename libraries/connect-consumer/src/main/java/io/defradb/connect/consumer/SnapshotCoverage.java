@@ -61,7 +61,12 @@ public record SnapshotCoverage(
     }
   }
 
-  /** Returns the name by which an operator confirms the sweep. */
+  /** Returns the name by which an operator confirms the sweep of one topic or collection. */
+  public String sweepId(String target) {
+    return target + ":" + id();
+  }
+
+  /** Returns the snapshot's position, which the snapshots of several collections can share. */
   public String id() {
     return feed + ":" + seq;
   }

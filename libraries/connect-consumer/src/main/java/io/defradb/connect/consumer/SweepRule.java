@@ -6,7 +6,7 @@ import java.util.Set;
  * Limits the removal of rows that a complete snapshot lacks.
  *
  * @param percentMax the share of the rows above which the writer stops and asks; 0 = all rows stay
- * @param confirmed the IDs of the snapshots that may remove any share
+ * @param confirmed the IDs of the sweeps that may remove any share
  * @param blockingReason why the writer must never remove such rows; empty = it may
  */
 public record SweepRule(int percentMax, Set<String> confirmed, String blockingReason) {
@@ -25,16 +25,15 @@ public record SweepRule(int percentMax, Set<String> confirmed, String blockingRe
   }
 
   /** Returns the message with which an example stops if a sweep is not permitted. */
-  public static String question(
-      String rows, SnapshotCoverage snapshot, long missing, long covered) {
+  public static String question(String rows, String sweepId, long missing, long covered) {
     return ("A complete snapshot lacks %d of %d rows of %s. They were not removed, because they may"
             + " be the only copy. To remove them, add --confirmed-sweeps %s. To keep them, add"
             + " --max-sweep-percent 0")
-        .formatted(missing, covered, rows, snapshot.id());
+        .formatted(missing, covered, rows, sweepId);
   }
 
-  /** Returns whether a snapshot may remove {@code missing} of the rows that it covers. */
-  public boolean permits(SnapshotCoverage snapshot, long missing, long covered) {
-    return missing * 100 <= covered * percentMax || confirmed.contains(snapshot.id());
+  /** Returns whether a sweep may remove {@code missing} of the rows that it covers. */
+  public boolean permits(String sweepId, long missing, long covered) {
+    return missing * 100 <= covered * percentMax || confirmed.contains(sweepId);
   }
 }
