@@ -118,29 +118,30 @@ class WrongRowsTest {
   }
 
   @Test
-  void givenAnEvictedDocumentWithoutARow_whenItsMarkerMayBeOfADelete_thenItIsUnverifiable()
+  void givenEvictedDocumentsWithChanges_whenCompared_thenTheirMarkersTellDeletesFromLosses()
       throws Exception {
     create(node, "right");
     String deleted = create(node, "deleted");
+    String kept = create(node, "deleted, but kept");
     String lost = create(node, "lost");
+    setAge(node, lost, 2);
     try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
-      pipeline.copy.write(pipeline.take(3).stream().filter(of(lost).negate()).toList());
+      pipeline.copy.write(pipeline.take(4).stream().filter(of(lost).negate()).toList());
       mutate(node, "delete_User(docID: \"" + deleted + "\")");
       pipeline.deliver(1);
-      evictAll("1", "1");
+      mutate(node, "delete_User(docID: \"" + kept + "\")");
+      pipeline.take(1);
+      evictAll("1", "2");
 
       Outcome outcome = Pipeline.run(pipeline.arguments("--json", "--wait", "1"));
 
-      assertThat(outcome.expect(1, "1 evicted, 1 unverifiable, 1 missing").samples())
-          .containsExactly("unverifiable " + deleted, "missing " + lost);
+      assertThat(outcome.expect(1, "1 evicted, 1 missing, 1 surplus").samples())
+          .containsExactly("missing " + lost, "surplus " + kept);
+
+      pipeline.repair().expect(1, "1 evicted, 1 missing");
       String filter = "collection.filter={\"User\":{\"age\":{\"_lt\":100}}}";
       Pipeline.run(pipeline.arguments("--json", "--wait", "0", "--set", filter))
-          .expect(3, "1 evicted, 2 unverifiable");
-      call(
-          "PUT",
-          "/retention/User",
-          "{\"evictAfter\":\"1h\",\"dropUnconfirmed\":true,\"writeOnce\":true}");
-      pipeline.compare().expect(3, "1 evicted, 2 unverifiable");
+          .expect(3, "1 evicted, 1 unverifiable");
     }
   }
 

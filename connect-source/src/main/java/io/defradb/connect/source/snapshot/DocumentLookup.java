@@ -49,7 +49,7 @@ public final class DocumentLookup {
    *
    * @param heads its latest commits; empty if the node does not know them
    * @param seq its latest entry in the feed; 0 if the node does not know it
-   * @param isUnchanged whether it was evicted, and is known never to have been changed or deleted
+   * @param isLive whether it was evicted, and is known not to have been deleted before
    * @param asOf the position of the feed at which the node was asked
    */
   public record Found(
@@ -57,7 +57,7 @@ public final class DocumentLookup {
       State state,
       List<String> heads,
       long seq,
-      boolean isUnchanged,
+      boolean isLive,
       String feedId,
       long asOf) {}
 
@@ -90,7 +90,7 @@ public final class DocumentLookup {
               State.valueOf(document.path("state").asText().toUpperCase(Locale.ROOT)),
               heads,
               document.path("seq").asLong(),
-              document.path("unchanged").asBoolean(),
+              document.path("live").asBoolean(),
               response.path("feedId").asText(),
               response.path("seq").asLong()));
     }

@@ -4,6 +4,8 @@ import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.Eviction.Custody;
 import io.defradb.db.retention.EvictionAudit;
 import io.defradb.document.DocId;
@@ -97,8 +99,12 @@ record EvictedDocumentsEndpoint(Database database) implements Endpoint {
 
   private static boolean isShown(
       Transaction transaction, CollectionVersion collection, DocId docId, Principal principal) {
-    return transaction.access().isAllowed(principal, Permission.READ, collection, docId)
-        && !transaction.markers().of(collection.collectionId(), docId).isErased();
+    DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
+    Eviction eviction = markers.eviction();
+    return eviction != null
+        && eviction.status() != Eviction.Status.DELETED
+        && transaction.access().isAllowed(principal, Permission.READ, collection, docId)
+        && !markers.isErased();
   }
 
   private static DocId last(List<DocId> docIds) {

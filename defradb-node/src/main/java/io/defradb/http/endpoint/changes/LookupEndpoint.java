@@ -8,10 +8,9 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.CollectionInfo;
 import io.defradb.db.feed.Feed;
+import io.defradb.db.feed.FormerReaders;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
-import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
@@ -45,10 +44,10 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
       {"type":"object","properties":{"feedId":{"type":"string"},"seq":{"type":"integer"},
       "documents":{"type":"array","items":{"type":"object","properties":{
       "state":{"type":"string"},"heads":{"type":"array","items":{"type":"string"}},
-      "seq":{"type":"integer"},"unchanged":{"type":"boolean"}}}}}}\
+      "seq":{"type":"integer"},"live":{"type":"boolean"}}}}}}\
       """;
 
-  private record Found(String state, List<Cid> heads, long seq, boolean isUnchanged) {
+  private record Found(String state, List<Cid> heads, long seq, boolean isLive) {
     Found(String state, List<Cid> heads, long seq) {
       this(state, heads, seq, false);
     }
@@ -84,14 +83,11 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
       var lacking =
           new Found(
               mayHaveLost(transaction, collection, info) ? "unknown" : "absent", List.of(), 0);
-      boolean marksChanges = collection != null && marksChanges(transaction, collection);
       var json = new JsonWriter().beginObject().name("feedId").string(feed.id());
       json.name("seq").number(transaction.log().newestSeq()).name("documents").beginArray();
       for (String docId : docIds) {
         Found found =
-            collection == null
-                ? null
-                : find(transaction, collection, new DocId(docId), principal, marksChanges);
+            collection == null ? null : find(transaction, collection, new DocId(docId), principal);
         write(found == null ? lacking : found, json);
       }
       return Response.json(json.endArray().endObject());
@@ -107,31 +103,26 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
             : !transaction.local().list(Space.LOST, new byte[0], 1).isEmpty());
   }
 
-  /** Returns whether the marker of every changed or deleted document is permanent. */
-  private static boolean marksChanges(Transaction transaction, CollectionVersion collection) {
-    RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
-    return policy != null && !policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
-  }
-
   private static @Nullable Found find(
-      Transaction transaction,
-      CollectionVersion collection,
-      DocId docId,
-      Principal principal,
-      boolean marksChanges) {
-    if (!transaction.access().isAllowed(principal, Permission.READ, collection, docId)) {
-      return null;
-    }
+      Transaction transaction, CollectionVersion collection, DocId docId, Principal principal) {
     DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
-    if (markers.isErased()) {
+    boolean mayRead = transaction.access().isAllowed(principal, Permission.READ, collection, docId);
+    if (markers.isErased()
+        && (mayRead || new FormerReaders(transaction, collection).has(principal, docId))) {
       return new Found("erased", List.of(), 0);
+    }
+    if (!mayRead) {
+      return null;
     }
     Eviction eviction = markers.eviction();
     if (eviction != null) { // A document that has partly returned shows an older state.
       return eviction.heads().isEmpty()
           ? null
           : new Found(
-              "evicted", eviction.heads(), eviction.seq(), marksChanges && !eviction.isPermanent());
+              eviction.status() == Eviction.Status.DELETED ? "deleted" : "evicted",
+              eviction.heads(),
+              eviction.seq(),
+              eviction.status() == Eviction.Status.LIVE);
     }
     StoredDocument document =
         transaction.documents(principal).get(collection, docId, true).orElse(null);
@@ -149,8 +140,8 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
     json.beginObject().name("state").string(found.state()).name("heads").beginArray();
     found.heads().forEach(head -> json.string(head.toString()));
     json.endArray().name("seq").number(found.seq());
-    if (found.isUnchanged()) {
-      json.name("unchanged").bool(true);
+    if (found.isLive()) {
+      json.name("live").bool(true);
     }
     json.endObject();
   }

@@ -51,7 +51,7 @@ public final class FormerReaders {
   }
 
   /** Returns whether a principal has ever lost the right to read a document. */
-  boolean has(Principal principal, DocId docId) {
+  public boolean has(Principal principal, DocId docId) {
     return actors(principal)
         .anyMatch(
             actor -> {

@@ -29,7 +29,17 @@ public record Eviction(
     boolean isPermanent,
     boolean isDelivered,
     Custody custody,
-    boolean isCopy) {
+    boolean isCopy,
+    Status status) {
+
+  /** The status that the document has at the marker's heads. The ordinals are stored. */
+  public enum Status {
+    /** The markers of release 1eb69326 have no status. */
+    UNKNOWN,
+    LIVE,
+    DELETED
+  }
+
   /** The known state of the keepers' copies. The ordinals are stored. */
   public enum Custody {
     KEPT,
@@ -50,7 +60,17 @@ public record Eviction(
       long epochSecond,
       boolean isPermanent,
       boolean isDelivered) {
-    this(state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, Custody.KEPT, false);
+    this(
+        state,
+        heads,
+        ancestors,
+        seq,
+        epochSecond,
+        isPermanent,
+        isDelivered,
+        Custody.KEPT,
+        false,
+        Status.UNKNOWN);
   }
 
   /**
@@ -100,12 +120,26 @@ public record Eviction(
 
   public Eviction withState(State next) {
     return new Eviction(
-        next, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, custody, isCopy);
+        next,
+        heads,
+        ancestors,
+        seq,
+        epochSecond,
+        isPermanent,
+        isDelivered,
+        custody,
+        isCopy,
+        status);
   }
 
   public Eviction with(Custody next) {
     return new Eviction(
-        state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, next, isCopy);
+        state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, next, isCopy, status);
+  }
+
+  public Eviction with(Status next) {
+    return new Eviction(
+        state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, custody, isCopy, next);
   }
 
   /** Returns whether the loss of the document is in the account. */
@@ -123,7 +157,7 @@ public record Eviction(
     List<Cid> all =
         Stream.concat(more.stream(), ancestors.stream()).distinct().limit(ANCESTORS_MAX).toList();
     return new Eviction(
-        state, heads, all, seq, epochSecond, isPermanent, isDelivered, custody, isCopy);
+        state, heads, all, seq, epochSecond, isPermanent, isDelivered, custody, isCopy, status);
   }
 
   /** Lets some commits below the heads be applied before the rest of a returning history. */
@@ -142,10 +176,14 @@ public record Eviction(
             .varint(epochSecond)
             .bool(isPermanent)
             .bool(isDelivered);
-    if (custody != Custody.KEPT || isCopy || isInParts) {
+    boolean hasStatus = status != Status.UNKNOWN;
+    if (custody != Custody.KEPT || isCopy || isInParts || hasStatus) {
       out.octet(custody.ordinal()).bool(isCopy);
     }
-    return (isInParts ? out.bool(true) : out).toBytes();
+    if (isInParts || hasStatus) {
+      out.bool(isInParts);
+    }
+    return (hasStatus ? out.octet(status.ordinal()) : out).toBytes();
   }
 
   /** Decodes a stored marker. Throws CORRUPT. */
@@ -161,7 +199,11 @@ public record Eviction(
             in.bool(),
             in.bool(),
             in.isAtEnd() ? Custody.KEPT : in.oneOf(Custody.values()),
-            !in.isAtEnd() && in.bool());
-    return !in.isAtEnd() && in.bool() ? marker.withState(State.RETURNING_IN_PARTS) : marker;
+            !in.isAtEnd() && in.bool(),
+            Status.UNKNOWN);
+    if (!in.isAtEnd() && in.bool()) {
+      marker = marker.withState(State.RETURNING_IN_PARTS);
+    }
+    return in.isAtEnd() ? marker : marker.with(in.oneOf(Status.values()));
   }
 }

@@ -94,7 +94,11 @@ public final class Removal {
     List<LogEntry> removed = new ArrayList<>();
     boolean isComplete = log.removeHistory(record, removed) && !isCut;
     Eviction kept =
-        marker.heads().isEmpty() ? marker : marker.withAncestors(repeatable(removed, marker));
+        marker.heads().isEmpty()
+            ? marker
+            : marker
+                .withAncestors(repeatable(removed, marker))
+                .with(record.isDeleted() ? Eviction.Status.DELETED : Eviction.Status.LIVE);
     if (!isComplete) {
       markers.put(kept.withState(Eviction.State.CLEARING));
       new SweptDocument(collection.collectionId(), docId, false).add(transaction.local());

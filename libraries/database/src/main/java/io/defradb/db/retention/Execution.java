@@ -160,7 +160,8 @@ final class Execution {
                   isPermanent,
                   confirmed.isDelivered(),
                   Eviction.Custody.KEPT,
-                  isCopy));
+                  isCopy,
+                  Eviction.Status.UNKNOWN));
       evicted.add(candidate.docId);
       expiringMarkers += isPermanent || isUnconfirmed ? 0 : marker.units();
       freedBytes -= isUnconfirmed ? 0 : (long) marker.units() * Eviction.UNIT_BYTES;

@@ -26,9 +26,11 @@ class EvictionFormatTest {
   @EnumSource(State.class)
   void givenAnyCustody_whenStoredAndRead_thenTheMarkerIsEqual(State state) {
     for (Custody custody : Custody.values()) {
-      Eviction marker = marker(state).with(custody);
+      for (Eviction.Status status : Eviction.Status.values()) {
+        Eviction marker = marker(state).with(custody).with(status);
 
-      assertThat(Eviction.decode(marker.encode())).isEqualTo(marker);
+        assertThat(Eviction.decode(marker.encode())).isEqualTo(marker);
+      }
     }
   }
 }

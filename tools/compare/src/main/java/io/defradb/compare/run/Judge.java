@@ -170,10 +170,8 @@ final class Judge {
     }
     boolean isEvicted = now.state() != State.PRESENT;
     boolean needsRow =
-        !isEvicted
-            || (isInSnapshot && !hasChanged)
-            || (now.found().isUnchanged() && !hasValueFilter);
-    if (!needsRow) { // A marker has no values, and does not say whether its commit is a delete.
+        !isEvicted || (isInSnapshot && !hasChanged) || (now.found().isLive() && !hasValueFilter);
+    if (!needsRow) { // A marker has no values, and the markers of release 1eb69326 omit deletes.
       String cause = hasValueFilter ? "deleted or filtered out" : "deleted";
       return now.decide(
           Verdict.UNVERIFIABLE, "evicted without a row, which is right if it was " + cause, false);
