@@ -41,12 +41,17 @@ final class Acknowledgements {
 
   void acknowledge(SourceRecord record, boolean isInKafka) {
     Map<String, ?> partition = record.sourcePartition();
-    if (!published.contains(partition)) { // a read needs no lock
-      published.add(partition);
-    }
+    notePublished(record);
     Set<SourceRecord> records = awaited.isEmpty() ? null : awaited.get(partition);
     if (records != null && records.remove(record) && !isInKafka) {
       dropped.add(partition);
+    }
+  }
+
+  /** Notes that consumers may get a record. */
+  void notePublished(SourceRecord record) {
+    if (!published.contains(record.sourcePartition())) { // a read needs no lock
+      published.add(record.sourcePartition());
     }
   }
 
@@ -73,7 +78,7 @@ final class Acknowledgements {
     return published.contains(partition.toPartition());
   }
 
-  /** Returns the number of partitions of which Connect has finished with a record. */
+  /** Returns the number of partitions of which consumers may have got a record. */
   int publishedCount() {
     return published.size();
   }

@@ -1,17 +1,20 @@
 package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.Revision;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.offset.View;
 import io.defradb.connect.source.settings.ChangeFilter;
 import io.defradb.connect.source.settings.SourceSettings;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * The node's description of a collection, from {@code GET /changes/info}.
@@ -21,7 +24,8 @@ import java.util.TreeSet;
  * @param hidesFields whether an earlier version is active, which lacks fields
  * @param view the conditions under which the connector reads it now
  * @param published the partitions, of any shard count, that this connector has published in its
- *     current topic
+ *     current topic. Without a filter, the partitions of other connectors in that topic count too
+ * @param hasOtherPublisher whether a connector of another name has written that topic
  * @param derivedFeeds the feed IDs under which it has published them
  */
 record CollectionState(
@@ -32,32 +36,31 @@ record CollectionState(
     Revision revision,
     View view,
     Set<SourcePartition> published,
+    boolean hasOtherPublisher,
     DerivedFeeds derivedFeeds) {
   /** The state at a node that does not describe collections. */
   static final CollectionState UNKNOWN =
       new CollectionState(
-          true, false, true, false, Revision.UNKNOWN, View.UNKNOWN, Set.of(), DerivedFeeds.NONE);
+          true,
+          false,
+          true,
+          false,
+          Revision.UNKNOWN,
+          View.UNKNOWN,
+          Set.of(),
+          false,
+          DerivedFeeds.NONE);
 
   /**
    * @param hasEvicted whether an earlier response has said that the collection evicts
    */
   static CollectionState parse(
       JsonNode json, SourceSettings settings, String collection, boolean hasEvicted) {
-    Set<SourcePartition> published = new HashSet<>();
-    DerivedFeeds derived = DerivedFeeds.NONE;
-    for (JsonNode publication : json.path("publications")) {
-      if (publication.path("topic").asText().equals(settings.topic(collection))) {
-        derived = derived.merge(DerivedFeeds.parse(publication.path("derivedFeeds").asText()));
-        JsonNode positions = publication.path("erasedThrough");
-        for (int shard = 0; shard < positions.size(); shard++) {
-          if (positions.get(shard).asLong() >= 0) {
-            published.add(
-                new SourcePartition(
-                    settings.topicPrefix(), collection, shard, positions.size(), settings.group()));
-          }
-        }
-      }
-    }
+    List<JsonNode> own = inTopic(json.path("publications"), settings.topic(collection));
+    List<JsonNode> others = inTopic(json.path("otherPublications"), settings.topic(collection));
+    List<JsonNode> all = Stream.concat(own.stream(), others.stream()).toList();
+    // The deletes for the documents outside a filter would remove the rows of a second connector.
+    boolean isFiltered = CollectionFilters.of(settings.filter().matching(), collection).isPresent();
     String removals = json.path("removals").asText();
     return new CollectionState(
         json.path("exists").asBoolean(),
@@ -68,8 +71,34 @@ record CollectionState(
             ? Revision.UNKNOWN
             : new Revision(removals, json.path("versionSwitches").asText()),
         view(settings, collection, json.path("reader").asText()),
-        published,
-        derived);
+        partitions(isFiltered ? own : all, settings, collection),
+        !others.isEmpty(),
+        all.stream()
+            .map(it -> DerivedFeeds.parse(it.path("derivedFeeds").asText()))
+            .reduce(DerivedFeeds.NONE, DerivedFeeds::merge));
+  }
+
+  private static List<JsonNode> inTopic(JsonNode publications, String topic) {
+    List<JsonNode> found = new ArrayList<>();
+    publications.forEach(found::add);
+    found.removeIf(publication -> !publication.path("topic").asText().equals(topic));
+    return found;
+  }
+
+  private static Set<SourcePartition> partitions(
+      List<JsonNode> publications, SourceSettings settings, String collection) {
+    Set<SourcePartition> published = new HashSet<>();
+    for (JsonNode publication : publications) {
+      JsonNode positions = publication.path("erasedThrough");
+      for (int shard = 0; shard < positions.size(); shard++) {
+        if (positions.get(shard).asLong() >= 0) {
+          published.add(
+              new SourcePartition(
+                  settings.topicPrefix(), collection, shard, positions.size(), settings.group()));
+        }
+      }
+    }
+    return published;
   }
 
   private static View view(SourceSettings settings, String collection, String reader) {

@@ -278,6 +278,7 @@ public final class DefraSourceConnector extends SourceConnector {
   public boolean alterOffsets(
       Map<String, String> settings, Map<Map<String, ?>, Map<String, ?>> offsets) {
     OffsetRequest.check(settings, offsets);
+    OffsetReset.report(settings, offsets);
     return true;
   }
 }

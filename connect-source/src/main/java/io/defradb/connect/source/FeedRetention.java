@@ -36,7 +36,6 @@ final class FeedRetention {
   private final DefraClient client;
   private final LongSupplier nanoTime;
   private long dueAt;
-  private long renewedAt;
 
   /**
    * @param nanoTime clock such as {@link System#nanoTime}
@@ -46,16 +45,10 @@ final class FeedRetention {
     this.client = client;
     this.nanoTime = nanoTime;
     this.dueAt = nanoTime.getAsLong();
-    this.renewedAt = dueAt;
   }
 
   boolean isDue() {
     return nanoTime.getAsLong() - dueAt >= 0;
-  }
-
-  /** Returns whether a report with news may be sent before the lease is due. */
-  boolean allowsEarlyReport() {
-    return nanoTime.getAsLong() - renewedAt >= AWAITED_INTERVAL.toNanos();
   }
 
   /**
@@ -76,34 +69,47 @@ final class FeedRetention {
                         : ((SourceOffset.Streaming) offset).seq())
             .min()
             .orElse(position);
-    ObjectNode body =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("feedId", feedId)
-            .put("seq", seq)
-            .put("ttlSeconds", HELD_FOR.toSeconds());
-    body.set("delivery", delivery);
     try {
       JsonNode awaited =
-          client
-              .call(
-                  "PUT",
-                  "/changes/consumers/" + DefraClient.encode(consumer),
-                  body.toString().getBytes(StandardCharsets.UTF_8))
-              .path("awaited");
+          register(client, consumer, feedId, seq, HELD_FOR, delivery).path("awaited");
       schedule(
           awaited.asBoolean() ? AWAITED_INTERVAL : awaited.isBoolean() ? INTERVAL : SLOW_INTERVAL);
       return awaited.asBoolean();
     } catch (DefraException e) {
-      LOG.warn("Cannot renew feed retention for {} at seq {}: {}", consumer, seq, e.getMessage());
+      LOG.warn(
+          "Cannot renew feed retention for {} at seq {}, so the node may call an erasure complete before its topic has it: {}",
+          consumer,
+          seq,
+          e.getMessage());
       boolean isTemporary = e.code().category().isRetryable() || e.code() == ErrorCode.FEED_GONE;
       schedule(isTemporary ? INTERVAL : SLOW_INTERVAL);
       return false;
     }
   }
 
+  /** Stores a lease with its report, and returns the node's response. */
+  static JsonNode register(
+      DefraClient client,
+      String consumer,
+      String feedId,
+      long seq,
+      Duration ttl,
+      ObjectNode delivery)
+      throws InterruptedException {
+    ObjectNode body =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("feedId", feedId)
+            .put("seq", seq)
+            .put("ttlSeconds", ttl.toSeconds());
+    body.set("delivery", delivery);
+    return client.call(
+        "PUT",
+        "/changes/consumers/" + DefraClient.encode(consumer),
+        body.toString().getBytes(StandardCharsets.UTF_8));
+  }
+
   private void schedule(Duration delay) {
-    renewedAt = nanoTime.getAsLong();
-    dueAt = renewedAt + delay.toNanos();
+    dueAt = nanoTime.getAsLong() + delay.toNanos();
   }
 }

@@ -5,9 +5,11 @@ import io.defradb.client.DefraClient;
 import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
+import io.defradb.connect.source.settings.WorkerFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +18,24 @@ import org.jspecify.annotations.Nullable;
  * entries that the task still needs. For the task's thread.
  */
 final class ProgressReporter {
+  private static final long UNKNOWN = -1;
+
   private final String readerName;
   private final StoredOffsets offsets;
   private final DeliveryProgress delivery;
   private final PublicationProgress publications;
   private final Heartbeats heartbeats;
   private final @Nullable HubFailover failover;
+  private final boolean isAtLeastOnce = WorkerFile.sendsAtLeastOnce();
   private FeedRetention feedRetention;
   private DerivedFeeds derivedFeeds = DerivedFeeds.NONE;
-  private int reportedPartitions;
+  private int announcedPartitions;
+  private boolean hasSent;
+
+  /** The position of the lease until an offset is stored. It stays before the first record. */
+  private long unsentSeq = UNKNOWN;
+
+  private Set<SourcePartition> reported = Set.of();
 
   ProgressReporter(
       String readerName,
@@ -46,6 +57,7 @@ final class ProgressReporter {
   /** Begins the reports of a new plan, at once and possibly at another hub. */
   void restart(DefraClient client, DerivedFeeds planned) {
     derivedFeeds = planned;
+    unsentSeq = UNKNOWN;
     feedRetention = new FeedRetention(readerName, client, System::nanoTime);
   }
 
@@ -54,15 +66,39 @@ final class ProgressReporter {
       throws InterruptedException {
     restart(client, next);
     ObjectNode report = delivery.report(feed, Map.of());
-    publications.addTo(report, offsets.of(offsets.read(), feed), Map.of(), next);
+    publications.addTo(report, feed, offsets.of(offsets.read(), feed), Map.of(), next);
     feedRetention.renew(feed.id(), List.of(), 0, report);
   }
 
-  /** Returns whether a report is due. The node learns early that a partition was published. */
   boolean isDue() {
-    return feedRetention.isDue()
-        || (publications.acknowledgements().publishedCount() > reportedPartitions
-            && feedRetention.allowsEarlyReport());
+    return feedRetention.isDue();
+  }
+
+  /**
+   * Tells the node of newly published partitions. A worker that sends at least once can die between
+   * a record and its offset, so its records count before they are sent.
+   *
+   * @param records the records that the task is about to pass to Connect
+   */
+  void announce(
+      List<SourceRecord> records,
+      ResumePlan.Feed feed,
+      ResumePlan.Feed current,
+      FeedStreams streams)
+      throws InterruptedException {
+    Acknowledgements acknowledgements = publications.acknowledgements();
+    hasSent |= !records.isEmpty();
+    if (isAtLeastOnce) {
+      records.forEach(acknowledgements::notePublished);
+    }
+    int count = acknowledgements.publishedCount();
+    if (count > announcedPartitions
+        && !publications.partitions().stream()
+            .filter(acknowledgements::hasPublished)
+            .allMatch(reported::contains)) {
+      renew(feed, current, offsets.of(offsets.read(), feed), streams);
+    }
+    announcedPartitions = count;
   }
 
   /**
@@ -75,32 +111,45 @@ final class ProgressReporter {
   List<SourceRecord> report(ResumePlan.Feed feed, ResumePlan.Feed current, FeedStreams streams)
       throws InterruptedException {
     Map<SourcePartition, SourceOffset> committed = offsets.of(offsets.read(), feed);
-    Map<SourcePartition, SourceOffset.Streaming> positions = streams.positions();
-    ObjectNode report = delivery.report(current, committed);
-    reportedPartitions = publications.acknowledgements().publishedCount();
-    publications.addTo(report, committed, positions, derivedFeeds);
-    streams
-        .furthest()
-        .ifPresent(
-            stream -> report.put("readSeq", stream.readSeq()).put("readTime", stream.readTime()));
-    long position =
-        positions.values().stream()
-            .mapToLong(SourceOffset.Streaming::seq)
-            .min()
-            .orElse(feed.newest());
-    boolean isAwaited = feedRetention.renew(feed.id(), committed.values(), position, report);
+    boolean isAwaited = renew(feed, current, committed, streams);
     if (failover != null) {
       failover.releaseOthers(readerName, publications.settings().name());
     }
     List<SourceRecord> records = new ArrayList<>();
-    positions.forEach(
-        (partition, at) -> {
-          if (isAwaited
-              && !at.equals(committed.get(partition))
-              && !delivery.isSent(partition, at)) {
-            records.add(heartbeats.record(partition, at));
-          }
-        });
+    streams
+        .positions()
+        .forEach(
+            (partition, at) -> {
+              if (isAwaited
+                  && !at.equals(committed.get(partition))
+                  && !delivery.isSent(partition, at)) {
+                records.add(heartbeats.record(partition, at));
+              }
+            });
     return records;
+  }
+
+  /** Sends a report, and returns whether the node waits for deliveries. */
+  private boolean renew(
+      ResumePlan.Feed feed,
+      ResumePlan.Feed current,
+      Map<SourcePartition, SourceOffset> committed,
+      FeedStreams streams)
+      throws InterruptedException {
+    Map<SourcePartition, SourceOffset.Streaming> positions = streams.positions();
+    ObjectNode report = delivery.report(current, committed);
+    reported = publications.addTo(report, current, committed, positions, derivedFeeds);
+    streams
+        .furthest()
+        .ifPresent(
+            stream -> report.put("readSeq", stream.readSeq()).put("readTime", stream.readTime()));
+    if (!hasSent || unsentSeq == UNKNOWN) {
+      unsentSeq =
+          positions.values().stream()
+              .mapToLong(SourceOffset.Streaming::seq)
+              .min()
+              .orElse(feed.newest());
+    }
+    return feedRetention.renew(feed.id(), committed.values(), unsentSeq, report);
   }
 }

@@ -5,8 +5,10 @@ import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,22 +23,27 @@ record PublicationProgress(
   private static final long UNPUBLISHED = -1;
 
   /**
-   * Adds the field {@code publication} to the collections of a delivery report.
+   * Adds the field {@code publication} to the collections of a delivery report, and returns the
+   * published partitions.
    *
    * @param positions of the partitions that have finished their snapshots
    */
-  void addTo(
+  Set<SourcePartition> addTo(
       ObjectNode report,
+      ResumePlan.Feed feed,
       Map<SourcePartition, SourceOffset> committed,
       Map<SourcePartition, SourceOffset.Streaming> positions,
       DerivedFeeds derivedFeeds) {
     Map<SourcePartition, SourceOffset> sent = delivery.lastSent(partitions);
+    Set<SourcePartition> published = new HashSet<>();
     for (SourcePartition partition : partitions) {
       SourceOffset stored = committed.get(partition);
-      if (stored == null && !acknowledgements.hasPublished(partition)) {
+      if (stored == null
+          && !acknowledgements.hasPublished(partition)
+          && !feed.stateOf(partition).hasPublished(partition)) {
         continue;
       }
-      ObjectNode publication = publication(report, partition.collection());
+      ObjectNode publication = publication(settings, report, partition.collection());
       SourceOffset.Streaming position = positions.get(partition);
       publication
           .withArrayProperty("erasedThrough")
@@ -44,10 +51,15 @@ record PublicationProgress(
               partition.shard(),
               position == null ? 0 : erasedThrough(stored, sent.get(partition), position));
       publication.put("derivedFeeds", derivedFeeds.toText());
+      published.add(partition);
     }
+    return published;
   }
 
-  private ObjectNode publication(ObjectNode report, String collection) {
+  /**
+   * Returns the publication of a collection in a report, in which no shard is published at first.
+   */
+  static ObjectNode publication(SourceSettings settings, ObjectNode report, String collection) {
     ObjectNode publication =
         report
             .withObjectProperty("collections")

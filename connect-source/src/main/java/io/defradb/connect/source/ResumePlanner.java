@@ -149,6 +149,7 @@ final class ResumePlanner {
         partition -> states.stream().noneMatch(state -> state.hasPublished(partition)));
     if (!isReadAgain) {
       warnOfReset(published, resumed);
+      warnOfOtherPublishers(published, resumed.keySet());
       warnOfUnknownView(resumed.values());
     }
     if (!settings.snapshotMode().isRepeated()
@@ -194,6 +195,18 @@ final class ResumePlanner {
       LOG.warn(
           "The offsets of {} were reset or altered, so it cannot tell whether the node is an older copy. If you have copied the node's files back, stop it and run defradb renew-feed, or consumers ignore its new changes",
           settings.name());
+    }
+  }
+
+  private void warnOfOtherPublishers(Set<SourcePartition> published, Set<SourcePartition> resumed) {
+    for (SourcePartition partition : sourcePartitions) {
+      if (feed.stateOf(partition).hasOtherPublisher()
+          && !published.contains(partition)
+          && !resumed.contains(partition)) {
+        LOG.warn(
+            "Another connector has written the topic of {}, and a first snapshot has no deletes. If this connector replaces it, reset the offsets after the snapshot, or copies keep deleted documents",
+            partition);
+      }
     }
   }
 

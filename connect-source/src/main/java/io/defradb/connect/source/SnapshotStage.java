@@ -212,7 +212,7 @@ final class SnapshotStage implements AutoCloseable {
       Ending ending = Objects.requireNonNull(endings.remove(partition));
       SourceOffset.Mark mark =
           ending.mark().completeIf(canBeComplete(current, partition, ending.offset()));
-      records.add(markers(feed).end(partition, mark, ending.offset()));
+      records.addAll(markers(feed).end(partition, mark, ending.offset()));
       acknowledgements.forget(partition);
       finish(partition, ending.offset());
     }

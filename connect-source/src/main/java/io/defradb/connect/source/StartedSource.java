@@ -80,6 +80,9 @@ final class StartedSource implements AutoCloseable {
       List<SourceRecord> records = pollOnce();
       records.forEach(parts.sizes::check);
       parts.delivery.sent(records);
+      if (!(phase instanceof TaskPhase.Switching)) {
+        parts.reporter.announce(records, parts.planner.feed(), parts.monitor.feed(), parts.streams);
+      }
       if (phase instanceof TaskPhase.Streaming) { // a snapshot reports it by its next batch
         backoff.succeeded();
       }

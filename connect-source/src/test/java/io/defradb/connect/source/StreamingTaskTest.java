@@ -556,7 +556,7 @@ class StreamingTaskTest {
     goOnAt(at(9), A);
 
     assertThat(ends(read(Map.of("collection.include.list", "A"), all -> !ends(all).isEmpty())))
-        .containsExactly("feed=f seq=11 shard=0/1 continues= complete=true");
+        .containsOnly("feed=f seq=11 shard=0/1 continues= complete=true");
   }
 
   /** Describes the collection A as one whose snapshots can be complete. */

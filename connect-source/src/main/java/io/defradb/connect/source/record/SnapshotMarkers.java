@@ -56,9 +56,15 @@ public final class SnapshotMarkers {
     return marker(BEGIN, partition, mark, offset);
   }
 
-  public SourceRecord end(
+  /**
+   * Returns the end marker, twice for a complete snapshot. If a single tombstone expires unread,
+   * its gap looks like that of a transaction's commit, and a consumer would miss the sweep.
+   */
+  public List<SourceRecord> end(
       SourcePartition partition, SourceOffset.Mark mark, SourceOffset.Streaming offset) {
-    return marker(END, partition, mark, offset);
+    return Stream.generate(() -> marker(END, partition, mark, offset))
+        .limit(mark.isComplete() ? 2 : 1)
+        .toList();
   }
 
   private SourceRecord marker(

@@ -13,11 +13,21 @@ import java.util.regex.Pattern;
  * Reads the settings of the Kafka Connect worker from the file on its command line. The Connect API
  * does not show them to a connector.
  */
-final class WorkerFile {
+public final class WorkerFile {
   private static final Pattern COMMAND =
       Pattern.compile("\\S*\\.Connect(?:Distributed|Standalone) (\\S+).*");
 
   private WorkerFile() {}
+
+  /**
+   * Returns whether the worker is known to send records without their offsets in one transaction.
+   */
+  public static boolean sendsAtLeastOnce() {
+    return read()
+        .map(worker -> worker.getProperty("exactly.once.source.support", "").strip())
+        .filter(support -> !support.equalsIgnoreCase("enabled"))
+        .isPresent();
+  }
 
   /** Returns nothing if the worker was started in another way, or its file cannot be read. */
   static Optional<Properties> read() {

@@ -13,6 +13,7 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The HTTP endpoint {@code GET /api/v0/changes/info}, which returns the ID of the node's change
@@ -96,18 +97,26 @@ final class FeedInfoEndpoint implements Endpoint {
     }
     json.name("removals").string(collection.removals());
     json.name("versionSwitches").number(collection.versionSwitches());
-    json.name("publications").beginArray();
-    for (Publication publication : collection.publications()) {
-      if (publication.connector().equals(connector)) {
+    write(json.name("publications"), collection.publications(), connector::equals);
+    write(
+        json.name("otherPublications"),
+        collection.publications(),
+        Predicate.not(connector::equals));
+    json.endObject();
+  }
+
+  private static void write(
+      JsonWriter json, List<Publication> publications, Predicate<String> hasConnector) {
+    json.beginArray();
+    for (Publication publication : publications) {
+      if (hasConnector.test(publication.connector())) {
         json.beginObject().name("topic").string(publication.topic());
-        json.name("derivedFeeds")
-            .string(publication.derivedFeeds())
-            .name("erasedThrough")
-            .beginArray();
+        json.name("derivedFeeds").string(publication.derivedFeeds());
+        json.name("erasedThrough").beginArray();
         publication.erasedThrough().forEach(seq -> json.number(seq));
         json.endArray().endObject();
       }
     }
-    json.endArray().endObject();
+    json.endArray();
   }
 }

@@ -22,7 +22,7 @@ final class Incidents {
 
   boolean keepsFormerFeeds;
   boolean keepsUnsweptRows;
-  boolean wereOffsetsDeleted;
+
   boolean wereOffsetsMovedBack;
   boolean wasStockTruncated;
 

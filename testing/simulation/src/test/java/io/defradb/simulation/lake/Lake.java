@@ -235,11 +235,6 @@ public final class Lake implements Feature {
     world.repairAfter(outage, "the sink starts", () -> sinkOutages--);
   }
 
-  void deleteSourceOffsets() {
-    source.deleteOffsets();
-    incidents.wereOffsetsDeleted = true;
-  }
-
   @Override
   public void judge(Verdict verdict) {
     boolean wasSettling = isSettling;

@@ -13,7 +13,7 @@ public record OffsetChanges(Lake lake, Dice dice) implements Feature {
   public void act() {
     if (dice.oneIn(2)) {
       lake.world.trace.note("the source's offsets are deleted");
-      lake.deleteSourceOffsets();
+      lake.source.deleteOffsets();
       return;
     }
     int distance = 1 + dice.below(40);

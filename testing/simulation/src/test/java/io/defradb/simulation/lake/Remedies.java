@@ -181,7 +181,7 @@ final class Remedies {
       lake.world.trace.remark("the tables have caught up, and the source takes a new snapshot");
       lake.sink.stop();
       if (sinkSettings.remove(FAIL_ON_LOSS) != null) {
-        lake.deleteSourceOffsets();
+        lake.source.deleteOffsets();
       }
       if (sinkSettings.remove(DEAD_LETTERS) != null) {
         sinkSettings.remove("errors.tolerance");

@@ -47,7 +47,7 @@ final class TableJudge {
   private final World world;
   private final Incidents incidents;
   private final Set<String> published = new TreeSet<>();
-  private boolean wasSnapshotRepeated;
+
   private boolean isSourceWithoutOffset;
 
   /** Whether neither its offsets nor the hub have told a source that it had published documents. */
@@ -74,7 +74,6 @@ final class TableJudge {
   void notePublished(SinkRecord record) {
     published.add(Broker.docId(record));
     isSourceWithoutOffset = false;
-    wasSnapshotRepeated |= record.headers().lastWithName("defradb.snapshot.begin") != null;
   }
 
   void noteSourceStart() {
@@ -85,7 +84,8 @@ final class TableJudge {
   /** Reads the running hub before the source does. */
   void observeHub(Member hub) {
     view = HubView.read(hub, collection);
-    wasPublicationForgotten |= isSourceWithoutOffset && !knowsPublication(hub);
+    wasPublicationForgotten |=
+        isSourceWithoutOffset && incidents.hasNodeChanged() && !knowsPublication(hub);
     lastValues.putAll(view.readable());
     lastValues.keySet().removeAll(view.deleted());
     evicted.removeAll(view.stored());
@@ -271,8 +271,8 @@ final class TableJudge {
     if (evicted.contains(docId)) { // No snapshot repeats its last change or its delete.
       return topic.wasCreatedAgain() || wasCompacted;
     }
-    if (view.stored().contains(docId)) { // An incomplete snapshot omits what is hidden by then.
-      return wasSnapshotRepeated || incidents.wereOffsetsDeleted || incidents.hasNodeChanged();
+    if (view.stored().contains(docId)) { // Another node may not know that the source could read it.
+      return !isFiltered && incidents.hasNodeChanged();
     }
     boolean isOfThisFeed = row.feed().equals(hub.node.feed().id());
     return !canBeComplete()

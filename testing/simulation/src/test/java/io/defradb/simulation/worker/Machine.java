@@ -18,6 +18,7 @@ public final class Machine implements InstantSource, AutoCloseable {
   public final Broker broker = new Broker(this);
   final LockstepThreads threads = new LockstepThreads();
   final HubApi hub;
+  String workerSettings = "";
   private final World world;
   private Duration waited = Duration.ZERO;
 

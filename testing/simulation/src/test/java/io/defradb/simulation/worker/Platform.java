@@ -1,5 +1,6 @@
 package io.defradb.simulation.worker;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.annotation.Retention;
@@ -7,6 +8,10 @@ import java.lang.annotation.RetentionPolicy;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -34,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * classes of the {@link PluginLoader} call it. One run uses it at a time.
  */
 public final class Platform {
+  private static final Path WORKER_FILE = Path.of("worker.properties");
+
   private static volatile @Nullable Machine current;
 
   /** Names the class of the replaced method. Its receiver, if any, is the first parameter. */
@@ -60,6 +67,21 @@ public final class Platform {
   @Replaces(System.class)
   public static long currentTimeMillis() {
     return machine().instant().toEpochMilli();
+  }
+
+  /** Lets the connectors find the worker's file on the command line. */
+  @Replaces(System.class)
+  public static String getProperty(String key, String fallback) {
+    return key.equals("sun.java.command")
+        ? "cli.ConnectDistributed " + WORKER_FILE
+        : System.getProperty(key, fallback);
+  }
+
+  @Replaces(Files.class)
+  public static InputStream newInputStream(Path file, OpenOption... options) throws IOException {
+    return file.equals(WORKER_FILE)
+        ? new ByteArrayInputStream(machine().workerSettings.getBytes(StandardCharsets.UTF_8))
+        : Files.newInputStream(file, options);
   }
 
   @Replaces(Clock.class)

@@ -48,6 +48,7 @@ public final class SourceWorker implements SourceTaskContext, OffsetStorageReade
     this.producer = new Producer(machine.broker);
     this.isExactlyOnce = isExactlyOnce;
     this.onPublished = onPublished;
+    machine.workerSettings = isExactlyOnce ? "exactly.once.source.support=enabled" : "";
   }
 
   private static SourceConnector connector() {
@@ -154,6 +155,9 @@ public final class SourceWorker implements SourceTaskContext, OffsetStorageReade
 
   public void deleteOffsets() {
     stop();
+    Map<Map<String, ?>, Map<String, ?>> reset = new LinkedHashMap<>(stored);
+    reset.replaceAll((partition, offset) -> null);
+    connector().alterOffsets(settings, reset);
     stored.clear();
   }
 

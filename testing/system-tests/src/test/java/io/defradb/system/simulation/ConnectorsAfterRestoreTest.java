@@ -78,6 +78,29 @@ class ConnectorsAfterRestoreTest {
     }
   }
 
+  @Test
+  void givenABackupFromBeforeTheSource_whenRestoredAndTheOffsetsAreReset_thenTheLostRowsGo()
+      throws Exception {
+    try (var node = new RestartingNode(folder.resolve("node"))) {
+      node.sendRequest(client -> client.addSchema("type Visits { id: String visits: Int }"));
+      node.backup("create", folder.resolve("target"));
+      node.sendRequest(
+          client ->
+              client.graphql("mutation { create_Visits(input: {visits: 1}) { id } }", Map.of()));
+      SourceMember source = source(node, "late");
+      try {
+        awaitCopy(source, "1");
+        node.restore(folder.resolve("target"));
+
+        source.resetOffsets();
+
+        awaitCopy(source);
+      } finally {
+        source.stop();
+      }
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void givenAQuietTopic_whenRestored_thenTheSinkWritesTheLostRecordsAgain(int recordsInBackup)

@@ -9,6 +9,7 @@ import io.defradb.connect.source.DefraSourceConnector;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Deliveries;
 import io.defradb.engine.DatabaseEngine;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,53 @@ class SourceCopyTest extends SourceOnNode {
     source.kill(); // a new task reports at once
     turnUntil(() -> call("GET", order, "").at("/topics/0/settled").asBoolean());
     assertThat(erasures()).isEqualTo(2);
+  }
+
+  @Test
+  void givenAWorkerThatSendsAtLeastOnce_whenItDiesBeforeItsFirstOffset_thenNoDeleteIsMissed(
+      @TempDir Path folder) throws Exception {
+    Path file = Files.createFile(folder.resolve("worker.properties"));
+    String command = System.setProperty("sun.java.command", "cli.ConnectStandalone " + file);
+    try {
+      publish("n: Int", "", 1, 2);
+    } finally {
+      System.setProperty("sun.java.command", command);
+    }
+    request("mutation { delete_$T(filter: {n: {_eq: 2}}) { n } }");
+
+    source.alterOffsets(Map.of());
+
+    awaitColumn("n", "1");
+  }
+
+  @Test
+  void givenAConnectorUnderANewName_whenItWritesTheSameTopic_thenItsSnapshotRemovesRows() {
+    publish("n: Int", "", 1, 2);
+    awaitPublication();
+    call("POST", "/collections/" + name + "/truncate?force=true", "");
+
+    source.reconfigure(Map.of("name", name + "-renamed"));
+    source.alterOffsets(Map.of());
+
+    awaitColumn("n");
+    assertThat(source.committed().subList(2, source.committed().size()))
+        .as("an end that expires unread leaves a wider gap than a transaction's marker")
+        .extracting(record -> header(record, "defradb.snapshot.end").isEmpty())
+        .containsExactly(true, false, false);
+  }
+
+  @Test
+  void givenTwoConnectorsWithFilters_whenTheyShareATopic_thenTheSecondKeepsTheRowsOfTheFirst() {
+    publish("n: Int", "collection.filter={\"$T\": {\"n\": {\"_eq\": 1}}}", 1);
+    awaitPublication();
+    create(2);
+
+    source.reconfigure(
+        settings("name=$T-second;collection.filter={\"$T\": {\"n\": {\"_eq\": 2}}}"));
+    source.alterOffsets(Map.of());
+
+    awaitColumn("n", "1", "2");
+    assertThat(hasWarned("Another connector has written the topic")).isTrue();
   }
 
   @Test

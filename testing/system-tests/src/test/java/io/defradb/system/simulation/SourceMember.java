@@ -1,5 +1,6 @@
 package io.defradb.system.simulation;
 
+import io.defradb.connect.source.DefraSourceConnector;
 import io.defradb.connect.source.DefraSourceTask;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -90,6 +91,13 @@ final class SourceMember {
     offsets.clear();
     offsets.putAll(altered);
     kill();
+  }
+
+  /** Deletes all offsets through the connector, as Connect does, and restarts the task. */
+  void resetOffsets() {
+    offsets.replaceAll((partition, offset) -> null);
+    new DefraSourceConnector().alterOffsets(settings, offsets);
+    alterOffsets(Map.of());
   }
 
   /** Kills the worker and restarts it with its committed offsets. */

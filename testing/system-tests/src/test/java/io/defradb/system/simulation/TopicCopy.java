@@ -20,9 +20,12 @@ final class TopicCopy {
 
   /** Applies the records of a source with one collection and one shard. */
   TopicCopy(List<SourceRecord> records) {
+    boolean isInSnapshot = false;
     for (SourceRecord record : records) {
       Header end = record.headers().lastWithName("defradb.snapshot.end");
-      if (end != null) {
+      isInSnapshot |= record.headers().lastWithName("defradb.snapshot.begin") != null;
+      if (end != null && isInSnapshot) {
+        isInSnapshot = false;
         sweep((String) end.value());
       } else if (record.value() instanceof Struct event && event.schema().field("op") != null) {
         apply(event, record.headers().lastWithName("defradb.asOf"));
