@@ -98,11 +98,30 @@ class AccidentsTest {
   }
 
   @Test
-  void givenSnapshotsThatAreIncompleteOrOfAnotherNode_whenEnded_thenAllRowsStay() {
+  void givenSnapshotsThatAreIncompleteOrOfAnotherHub_whenEnded_thenAllRowsStay() {
     start(new Rows(new SweepRule(100, Set.of(), ""), false, Set.of(), Set.of()));
     send("f", "c", 1, "a");
     end("f", 9, "", false);
-    end("g", 9, "", true, "defradb.partial", "true");
+    end("g", 9, "", true, "defradb.group", "");
+
+    assertThat(documents()).containsExactly("a");
+  }
+
+  @Test
+  void givenARestoredFeedThatDoesNotContinueTheRows_whenItsSnapshotEnds_thenTheExampleAsks() {
+    start(Rows.DEFAULT);
+    send("f", "c", 1, "a");
+    end("g", 9, "e", true, "defradb.partial", "true");
+
+    assertThatThrownBy(this::awaitSweeps).hasStackTraceContaining("--replacing-feeds g");
+  }
+
+  @Test
+  void givenARestoredFeedThatReplacesTheRows_whenItsSnapshotEnds_thenTheOtherRowsGo() {
+    start(new Rows(HALF, false, Set.of("g"), Set.of()));
+    send("f", "c", 1, "a", "b");
+    pipe.send("in", key("a"), next("g", "r", 9), "defradb.partial", "true");
+    end("g", 9, "e", true, "defradb.partial", "true");
 
     assertThat(documents()).containsExactly("a");
   }
@@ -258,8 +277,9 @@ class AccidentsTest {
 
   private void end(String feed, long seq, String continues, boolean isComplete, String... headers) {
     String marker =
-        "feed=%s seq=%s shard=0/1 continues=%s complete=%s"
-            .formatted(feed, seq, continues, isComplete);
+        "feed=%s seq=%s shard=0/1 continues=%s complete=%s sole=%s"
+            .formatted(
+                feed, seq, continues, isComplete, !List.of(headers).contains("defradb.group"));
     List<String> all = new ArrayList<>(List.of("defradb.snapshot.end", marker));
     all.addAll(List.of(headers));
     pipe.sendTombstone("in", key("marker"), ++millis, all);

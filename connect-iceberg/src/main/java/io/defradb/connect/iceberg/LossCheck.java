@@ -1,22 +1,21 @@
 package io.defradb.connect.iceberg;
 
 import io.defradb.connect.consumer.Broker;
+import io.defradb.connect.consumer.Compaction;
 import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
 import io.defradb.connect.iceberg.table.Batch;
 import io.defradb.connect.iceberg.table.CurrentStateTable;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.slf4j.Logger;
@@ -41,6 +40,7 @@ final class LossCheck {
   private final CurrentStateTable table;
   private final Batch batch;
   private final Broker broker;
+  private final Compaction compaction;
   private final boolean isLossFatal;
   private final Retries queries;
   private final Map<Integer, Long> beginnings = new HashMap<>();
@@ -48,8 +48,6 @@ final class LossCheck {
   /** The partitions that were moved past lost records, and have delivered no record since. */
   private final Set<Integer> trimmed = new HashSet<>();
 
-  private OptionalLong tombstoneMillis = OptionalLong.empty();
-  private boolean mayReadSettings = true;
   private long dueNanos = System.nanoTime();
   private long storedMillis;
   private boolean followsLoss;
@@ -69,6 +67,7 @@ final class LossCheck {
     this.table = table;
     this.batch = batch;
     this.broker = broker;
+    this.compaction = new Compaction(topic, broker.endsOf(topic), LOG::warn);
     this.isLossFatal = settings.isLossFatal();
     this.queries =
         new Retries(
@@ -155,7 +154,11 @@ final class LossCheck {
     }
     trimmed.remove(partition);
     if (record.timestamp() != null) {
-      batch.markRead(partition, Math.min(record.timestamp(), System.currentTimeMillis()));
+      long now = System.currentTimeMillis();
+      batch.markRead(partition, Math.min(record.timestamp(), now));
+      if (isTableNew && expected == 0) {
+        compaction.checkFirstRecord(now - record.timestamp());
+      }
     }
     return true;
   }
@@ -190,21 +193,16 @@ final class LossCheck {
     long first = Math.max(batch.next(partition), beginnings.getOrDefault(partition, 0L));
     long read = Objects.requireNonNull(batch.readMillis().get(partition));
     long now = System.currentTimeMillis();
-    // A single offset may be the marker of a transaction. A delete and its tombstone have two.
-    if (offset > first + 1 && now - read > tombstoneMillis.orElse(Long.MAX_VALUE)) {
-      reportLoss(
-          ("The table %s has %s-%d as of %s, and compaction has removed later records. The topic"
-                  + " keeps tombstones for %d ms (delete.retention.ms), so deletes and erasures may"
-                  + " have expired unread")
-              .formatted(
-                  name, topic, partition, Instant.ofEpochMilli(read), tombstoneMillis.getAsLong()));
+    Optional<String> loss = compaction.findLoss(partition, offset - first, read, now);
+    if (loss.isPresent()) {
+      reportLoss("The table " + name + " may lack records: " + loss.get());
       batch.markRead(partition, now);
     }
   }
 
   private boolean queryBeginnings() {
     if (dueNanos - System.nanoTime() <= 0) {
-      querySettings();
+      compaction.refresh();
     }
     beginnings.putAll(broker.endsOf(topic).beginnings());
     return true;
@@ -245,15 +243,18 @@ final class LossCheck {
         throw new KafkaException("iceberg.kafka.bootstrap.servers is not set");
       }
       requireSameTopic(broker.topicId(topic));
-      querySettings();
+      compaction.refresh();
       Map<Integer, Long> ends = broker.endsOf(topic).ends();
       checkBeginnings(ends);
       passMarkers(ends);
-      Duration quarter = Duration.ofMillis(tombstoneMillis.orElse(Long.MAX_VALUE) / 4);
-      if (tombstoneMillis.isPresent()) {
-        noteIdlePartitions(ends, quarter);
+      if (!batch.beginnings().isEmpty() && ends.size() > batch.beginnings().size()) {
+        compaction.noteAddedPartitions();
       }
-      dueNanos = System.nanoTime() + min(INTERVAL, max(INTERVAL_MIN, quarter)).toNanos();
+      Duration period = compaction.idlePeriod();
+      if (compaction.isEnabled()) {
+        noteIdlePartitions(ends, period);
+      }
+      dueNanos = System.nanoTime() + min(INTERVAL, max(INTERVAL_MIN, period)).toNanos();
     } catch (ConnectException e) {
       throw e;
     } catch (KafkaException e) {
@@ -352,21 +353,6 @@ final class LossCheck {
             beginning,
             name);
       }
-    }
-  }
-
-  private void querySettings() {
-    try {
-      tombstoneMillis = broker.tombstoneMillis(topic);
-    } catch (AuthorizationException e) {
-      if (mayReadSettings) {
-        LOG.warn(
-            "The table {} does not notice expired tombstones, because its connector lacks the right"
-                + " DescribeConfigs for the topic {}",
-            name,
-            topic);
-      }
-      mayReadSettings = false;
     }
   }
 

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +48,27 @@ class ForeignFilesTest extends LakeFixture {
 
     assertThat(lake.content()).doesNotContain("secret");
     assertThat(lake.users()).containsExactly("b Bob 1");
+    assertThat(metric("TotalNumberOfPurges")).isOne();
+  }
+
+  @Test
+  void givenAnotherLocation_whenTheFormerFolderHasUnusedFiles_thenAnErasureNamesThem()
+      throws Exception {
+    lake.table().updateLocation().setLocation(lake.table().location() + "-moved").commit();
+    engine.compact();
+    engine.expireWithoutDeleting();
+    topic.erase("a");
+
+    assertThatThrownBy(() -> lake.write(topic))
+        .hasMessageContainingAll("former folders", "lake/User/data/");
+
+    try (Stream<Path> former = Files.walk(lake.folder.resolve("lake/User"))) {
+      for (Path file : former.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+    lake.write(topic);
+    assertThat(lake.content()).doesNotContain("secret");
     assertThat(metric("TotalNumberOfPurges")).isOne();
   }
 

@@ -179,7 +179,7 @@ class SweepTest extends LakeFixture {
     topic.feed = "first";
     topic.seq = 4;
     List.of("a", "b", "c", "d").forEach(docId -> topic.read(docId, "Ann", 1));
-    topic.endSnapshot("shard=0/1 continues= complete=true");
+    topic.endSnapshot("shard=0/1 continues= complete=true sole=true");
 
     assertThatThrownBy(() -> write(0, 1)).hasMessageContainingAll("feed restored", "add first");
     assertThat(lake.users()).hasSize(5);
@@ -187,6 +187,19 @@ class SweepTest extends LakeFixture {
     lake.settings.put("iceberg.tables.replacing-feeds", "first");
     write(0, 1);
     assertThat(lake.users()).containsExactly("a Ann 1", "b Ann 1", "c Ann 1", "d Ann 1");
+  }
+
+  @Test
+  void givenASecondRestore_whenItsFeedDoesNotContinueTheRows_thenTheWriterAsks() throws Exception {
+    readRest();
+    topic.endSnapshot("shard=0/1 continues=original complete=true sole=true");
+
+    assertThatThrownBy(() -> write(0, 1)).hasMessageContainingAll("feed first", "add restored");
+    assertThat(lake.users()).isEqualTo(ALL);
+
+    lake.settings.put("iceberg.tables.replacing-feeds", "restored");
+    write(0, 1);
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Bob 1", "c Cid 1");
   }
 
   @Test

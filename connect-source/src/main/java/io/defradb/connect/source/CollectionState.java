@@ -64,7 +64,9 @@ record CollectionState(
     String removals = json.path("removals").asText();
     return new CollectionState(
         json.path("exists").asBoolean(),
-        hasEvicted || json.path("evicts").asBoolean(true),
+        hasEvicted
+            || json.path("evicts").asBoolean(true)
+            || all.stream().anyMatch(it -> it.path("evicted").asBoolean()),
         json.path("hidesDocuments").asBoolean(true),
         json.path("hidesFields").asBoolean(),
         removals.isEmpty()

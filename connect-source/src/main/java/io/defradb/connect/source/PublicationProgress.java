@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,10 @@ record PublicationProgress(
               partition.shard(),
               position == null ? 0 : erasedThrough(stored, sent.get(partition), position));
       publication.put("derivedFeeds", derivedFeeds.toText());
+      if (Stream.of(stored, sent.get(partition), position)
+          .anyMatch(it -> it != null && it.lineage().hasEvicted())) {
+        publication.put("evicted", true);
+      }
       published.add(partition);
     }
     return published;
@@ -68,6 +73,7 @@ record PublicationProgress(
     if (publication.isEmpty()) {
       publication
           .put("topic", settings.topic(collection))
+          .put("addressing", settings.omissions().addressing())
           .put("obstacle", settings.omissions().ofErasures(collection));
       for (int shard = 0; shard < settings.shards(); shard++) {
         publication.withArrayProperty("erasedThrough").add(UNPUBLISHED);

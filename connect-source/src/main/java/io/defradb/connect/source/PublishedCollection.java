@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
@@ -32,6 +33,7 @@ public final class PublishedCollection {
   private final SourceSettings settings;
   private final DefraClient client;
   private final String name;
+  private final Set<String> lostFeeds;
   private final CollectionVersionCache versions;
   private final RowReader rows;
   private final DocumentImages images;
@@ -47,12 +49,18 @@ public final class PublishedCollection {
    */
   public record Document(String docId, List<String> heads, long seq, Struct values) {}
 
-  /** Reads the node's description of the collection, which need not exist. */
-  public PublishedCollection(SourceSettings settings, DefraClient client, String name)
+  /**
+   * Reads the node's description of the collection, which need not exist.
+   *
+   * @param lostFeeds the feeds that this node replaces, as the operator says
+   */
+  public PublishedCollection(
+      SourceSettings settings, DefraClient client, String name, Set<String> lostFeeds)
       throws InterruptedException {
     this.settings = settings;
     this.client = client;
     this.name = name;
+    this.lostFeeds = Set.copyOf(lostFeeds);
     this.versions = new CollectionVersionCache(() -> client);
     var schemas = new VersionSchemas(settings, versions::of, versions::refresh);
     this.rows = new RowReader(schemas);
@@ -83,9 +91,10 @@ public final class PublishedCollection {
     return DerivedFeeds.nodeFeedId(publishedId).equals(feed.id());
   }
 
-  /** Returns whether this node's feed is that of events, or was restored from it. */
+  /** Returns whether this node's feed is that of events, was restored from it, or replaces it. */
   public boolean continuesFeed(String publishedId) {
     return isOwnFeed(publishedId)
+        || lostFeeds.contains(publishedId)
         || feed.restored().continues(DerivedFeeds.nodeFeedId(publishedId));
   }
 
@@ -134,7 +143,10 @@ public final class PublishedCollection {
 
   /** Returns the current states of at most {@link DocumentLookup#DOCUMENTS_MAX} documents. */
   public List<DocumentLookup.Found> find(List<String> docIds) throws InterruptedException {
-    return lookup.find(docIds);
+    // A restored node may have forgotten the evictions that its connector has seen.
+    return lookup.find(docIds).stream()
+        .map(found -> evicts() ? found.inEvictingCollection() : found)
+        .toList();
   }
 
   /** Returns whether a present document passes the filters now. */

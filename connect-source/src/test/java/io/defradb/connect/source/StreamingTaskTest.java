@@ -473,7 +473,7 @@ class StreamingTaskTest {
 
       SourceRecord end = task.poll().get(0);
       assertThat(header(end, "defradb.snapshot.end"))
-          .isEqualTo("feed=f seq=9 shard=0/1 continues= complete=true")
+          .isEqualTo("feed=f seq=9 shard=0/1 continues= complete=true sole=true")
           .isEqualTo(header(first.get(0), "defradb.snapshot.begin"));
       assertThat(end.value()).isNull();
       assertThat(end.keySchema()).isEqualTo(first.get(1).keySchema());
@@ -508,7 +508,8 @@ class StreamingTaskTest {
     try {
       List<SourceRecord> last =
           await().atMost(PATIENCE).until(task::poll, it -> it != null && !ends(it).isEmpty());
-      assertThat(ends(last)).containsExactly("feed=f seq=9 shard=0/1 continues= complete=false");
+      assertThat(ends(last))
+          .containsExactly("feed=f seq=9 shard=0/1 continues= complete=false sole=true");
     } finally {
       task.stop();
     }
@@ -527,7 +528,7 @@ class StreamingTaskTest {
 
     assertThat(ends(records))
         .as("this node does not say whether it evicts")
-        .containsExactly("feed=f seq=9 shard=0/1 continues= complete=false");
+        .containsExactly("feed=f seq=9 shard=0/1 continues= complete=false sole=true");
   }
 
   /** The drops are at 10 and at 11, and the stream stays at 10 for three further checks. */
@@ -556,7 +557,7 @@ class StreamingTaskTest {
     goOnAt(at(9), A);
 
     assertThat(ends(read(Map.of("collection.include.list", "A"), all -> !ends(all).isEmpty())))
-        .containsOnly("feed=f seq=11 shard=0/1 continues= complete=true");
+        .containsOnly("feed=f seq=11 shard=0/1 continues= complete=true sole=true");
   }
 
   /** Describes the collection A as one whose snapshots can be complete. */

@@ -149,6 +149,8 @@ final class Changelog implements AutoCloseable {
     }
     gathered.close();
     Path writing = folder.resolve(CollectionFiles.WRITING);
+    String gatheredRows = columns.readFrom(folder.resolve(CollectionFiles.ROWS));
+    erased.reportReturns(gatheredRows);
     if (!erasures.isEmpty()) { // first, because the new file moves the position past them
       erased.erase(erasures, writing);
       erasures.clear();
@@ -156,10 +158,7 @@ final class Changelog implements AutoCloseable {
     CollectionFiles.write(
         duck,
         "SELECT *%s FROM %s%s"
-            .formatted(
-                columns.replacedTimes(typesInFiles()),
-                columns.readFrom(folder.resolve(CollectionFiles.ROWS)),
-                erased.exclusion()),
+            .formatted(columns.replacedTimes(typesInFiles()), gatheredRows, erased.exclusion()),
         writing,
         folder.resolve(new ChangelogFile(first, next - 1).name()));
     Files.delete(folder.resolve(CollectionFiles.ROWS));

@@ -1,6 +1,7 @@
 package io.defradb.lake;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.defradb.connect.consumer.ErasedReturn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,12 +15,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Removes erased documents from the Parquet files of a collection, and keeps their DocIDs so that
  * repeated events cannot restore them. Not thread-safe.
  */
 final class ErasedDocuments {
+  private static final Logger LOG = LoggerFactory.getLogger(ErasedDocuments.class);
   private static final int FILES_PER_SEARCH = 500;
 
   private final Path collection;
@@ -34,12 +38,29 @@ final class ErasedDocuments {
 
   /** Returns the SQL clause that removes erased documents from the table before it. */
   String exclusion() {
-    return Files.exists(list)
-        ? " ANTI JOIN read_json("
-            + Sql.text(list.toString())
-            + ", format = 'newline_delimited', ignore_errors = true, hive_partitioning = false,"
-            + " columns = {_docID: 'VARCHAR'}) erased USING (_docID)"
-        : "";
+    return Files.exists(list) ? " ANTI " + join() : "";
+  }
+
+  private String join() {
+    return "JOIN read_json("
+        + Sql.text(list.toString())
+        + ", format = 'newline_delimited', ignore_errors = true, hive_partitioning = false,"
+        + " columns = {_docID: 'VARCHAR'}) erased USING (_docID)";
+  }
+
+  /** Warns if the new rows of an SQL source would bring an erased document back. */
+  void reportReturns(String rows) throws SQLException {
+    if (!Files.exists(list)) {
+      return;
+    }
+    try (Statement statement = duck.createStatement();
+        ResultSet found =
+            statement.executeQuery(
+                "SELECT _docID FROM " + rows + " SEMI " + join() + " WHERE __op <> 'd' LIMIT 1")) {
+      if (found.next()) {
+        LOG.warn(ErasedReturn.warning(collection.toString(), found.getString(1)));
+      }
+    }
   }
 
   /**

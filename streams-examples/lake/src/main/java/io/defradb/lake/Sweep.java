@@ -71,7 +71,8 @@ final class Sweep {
       }
       if (!otherFeeds.isEmpty()) {
         LOG.warn(
-            "{} keeps documents of the feeds {}, which the snapshot {} does not continue",
+            "{} keeps documents of the feeds {}, which the snapshot {} does not continue."
+                + " If their node has lost these documents, run defradb-compare --repair --lost-feeds ID",
             collection,
             otherFeeds,
             snapshot.id());

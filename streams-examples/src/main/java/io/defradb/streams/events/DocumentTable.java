@@ -3,6 +3,7 @@ package io.defradb.streams.events;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.consumer.ErasedReturn;
 import io.defradb.streams.guard.LossProcessor;
 import io.defradb.streams.guard.StoredValues;
 import java.util.Optional;
@@ -21,6 +22,8 @@ import org.apache.kafka.streams.kstream.Named;
 import org.apache.kafka.streams.kstream.Repartitioned;
 import org.apache.kafka.streams.state.KeyValueStore;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Builds a Kafka Streams {@code KTable} with the latest state of each document from the change
@@ -37,6 +40,7 @@ public final class DocumentTable {
   /** The name of the internal topic with the events by DocID. */
   static final String BY_DOC_ID = "by-docid";
 
+  private static final Logger LOG = LoggerFactory.getLogger(DocumentTable.class);
   private static final String SEQ = "seq";
   private static final String FEED = "feedId";
   private static final String MILLIS = "ts_ms";
@@ -117,10 +121,13 @@ public final class DocumentTable {
 
   /** Returns the newer of the row and the event. */
   private static JsonNode fold(JsonNode value, JsonNode row) {
+    ChangeEvent event = ChangeEvent.parse(value);
     if (value.has(Erasures.HEADER) || isErased(row)) {
+      if (!event.isDelete()) {
+        LOG.warn(ErasedReturn.warning("the table", event.docId()));
+      }
       return JsonNodeFactory.instance.objectNode().put(Erasures.HEADER, true);
     }
-    ChangeEvent event = ChangeEvent.parse(value);
     if (event.isDelete() && event.feedId().isEmpty()) {
       // The tombstone has no version. If it is repeated, then so is the event of the row.
       return row.has(DOCUMENT)

@@ -102,9 +102,9 @@ final class FeedCheck {
     values.put(KEY, next);
   }
 
-  private static String question(String feed) {
+  static String question(String feed) {
     return ("The topic continues with the feed %s after events of another feed: the node was"
-            + " replaced, purged or copied back, or has crashed with its machine. No row was removed."
+            + " replaced, purged, restored or copied back, or has crashed with its machine. No row was removed."
             + " To keep the former rows, add --keep-former-feeds. To remove them, only if the node"
             + " has every document that the table should have, add --replacing-feeds %1$s. Sources"
             + " of several nodes need defradb.groups")

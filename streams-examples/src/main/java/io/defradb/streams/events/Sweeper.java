@@ -11,7 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.streams.processor.api.ProcessingContext;
 import org.jspecify.annotations.Nullable;
@@ -103,11 +103,14 @@ final class Sweeper {
     final SnapshotCoverage snapshot;
     private final Set<String> formerFeeds = new HashSet<>();
     private final Map<String, Long> missingByFeed = new HashMap<>();
-    private final Set<String> otherFeeds = new TreeSet<>();
+    private final Map<String, Long> otherFeeds = new TreeMap<>();
     private Phase phase = Phase.NEW;
     private Map<Integer, Long> ends = Map.of();
     private String nextPage = "";
     private long covered;
+
+    /** Whether another feed has written a row after the snapshot. */
+    private boolean isOvertaken;
 
     Sweep(SnapshotCoverage snapshot) {
       this.snapshot = snapshot;
@@ -158,16 +161,18 @@ final class Sweeper {
         if (row.millis() > snapshot.millis() && formerFeeds.remove(row.feed())) {
           missingByFeed.remove(row.feed()); // The topic has returned to that feed.
         }
+        isOvertaken |= row.millis() > snapshot.millis() && !row.feed().equals(snapshot.feed());
         boolean isCovered = row.live() && snapshot.covers(row.docId());
         covered += isCovered ? 1 : 0;
         if (isMissing(row)) {
           missingByFeed.merge(row.feed(), 1L, Long::sum);
         } else if (isCovered && !row.feed().equals(snapshot.feed())) {
-          otherFeeds.add(row.feed());
+          otherFeeds.merge(row.feed(), 1L, Long::sum);
         }
       }
       nextPage = page.next();
       if (nextPage.isEmpty()) {
+        decideOnOtherFeeds();
         long missing = missingByFeed.values().stream().mapToLong(Long::longValue).sum();
         String name = "partition " + partition + " of the table";
         if (!safeguards.rows().sweeps().permits(snapshot.sweepId(events), missing, covered)) {
@@ -179,11 +184,27 @@ final class Sweeper {
         if (!otherFeeds.isEmpty()) {
           LOG.warn(
               "The rows of the feeds {} stay, because the snapshot {} does not replace them",
-              otherFeeds,
+              otherFeeds.keySet(),
               snapshot.id());
         }
         phase = Phase.REMOVING;
       }
+    }
+
+    /** Asks about the rows of partial feeds, about which the {@link FeedCheck} has not asked. */
+    private void decideOnOtherFeeds() {
+      if (otherFeeds.isEmpty()
+          || !snapshot.sole()
+          || isOvertaken
+          || safeguards.rows().keepsFormerFeeds()) {
+        return;
+      }
+      if (!safeguards.rows().replacingFeeds().contains(snapshot.feed())) {
+        throw new IllegalStateException(FeedCheck.question(snapshot.feed()));
+      }
+      formerFeeds.addAll(otherFeeds.keySet());
+      missingByFeed.putAll(otherFeeds);
+      otherFeeds.clear();
     }
 
     private boolean remove() {

@@ -16,8 +16,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -88,6 +90,14 @@ public final class CompareCommand implements Callable<Integer> {
       paramLabel = "ID",
       description = "With --lake, ignore the documents from before this feed.")
   String replacingFeed = "";
+
+  @Option(
+      names = "--lost-feeds",
+      paramLabel = "ID",
+      split = ",",
+      description =
+          "Feeds of former nodes. Their rows are surplus if the node lacks the documents.")
+  Set<String> lostFeeds = new HashSet<>();
 
   @Option(
       names = "--wait",
@@ -265,6 +275,7 @@ public final class CompareCommand implements Callable<Integer> {
         Duration.ofSeconds(timeoutSeconds),
         samplesMax,
         ofSource.isEmpty() ? tables.transform() : ofSource + " of the source",
+        lostFeeds,
         repairs ? new Repair(settings.signals(), percent) : null);
   }
 

@@ -172,8 +172,7 @@ class WrongRowsTest {
   }
 
   @Test
-  void givenARowOfAFormerNode_whenRepaired_thenItStaysAndTheTableIsNotCalledEqual()
-      throws Exception {
+  void givenARowOfAFormerNode_whenRepaired_thenItStaysUntilItsFeedIsNamedAsLost() throws Exception {
     String former = create(node, "former");
     try (var pipeline = new Pipeline(hub, Kind.WAREHOUSE, folder)) {
       List<SourceRecord> records = pipeline.take(1);
@@ -186,6 +185,8 @@ class WrongRowsTest {
 
       outcome.expect(3, "1 equal, 1 unverifiable");
       assertThat(pipeline.signals).doesNotExist();
+
+      pipeline.repair("--lost-feeds", "0123").expect(0, "1 equal");
     }
   }
 

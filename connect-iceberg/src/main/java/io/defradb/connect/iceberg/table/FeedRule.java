@@ -82,7 +82,7 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
   static UnusableTableException undecided(TableVersion version, String former, String next) {
     return version.unusable(
         ("has documents of the feed %s, but its topic continues with the feed %s: the node was"
-                + " replaced, purged or copied back, or has crashed with its machine. No row was"
+                + " replaced, purged, restored or copied back, or has crashed with its machine. No row was"
                 + " removed. To keep the rows, set iceberg.tables.keep-former-feeds=true. To remove"
                 + " them, only if the node has every document that the table should have, add %2$s to"
                 + " iceberg.tables.replacing-feeds. Sources of several nodes need defradb.groups")

@@ -66,8 +66,8 @@ final class HistoryPurge {
     if (!remaining.isEmpty()) {
       remaining.forEach(file -> LOG.error("The file {} may have erased values", file));
       throw clean.unusable(
-          ("has %d unused files of other programs that may have erased values. The worker's log"
-                  + " lists all, beginning with %s. When no program is about to commit them, delete"
+          ("has %d unused files of other programs or in former folders that may have erased values."
+                  + " The worker's log lists all, beginning with %s. When no program is about to commit them, delete"
                   + " them and restart the task. %s")
               .formatted(
                   remaining.size(),

@@ -1,11 +1,15 @@
 package io.defradb.connect.iceberg.table;
 
+import java.io.FileNotFoundException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
@@ -40,9 +44,13 @@ final class OrphanRemoval {
     this.ownsFolder = ownsFolder;
   }
 
-  /** Deletes our unused files, and returns those of other programs. */
+  /**
+   * Deletes our unused files, and returns the other unused files. Nothing is deleted in a former
+   * folder, because the table may be a copy whose original still uses that folder.
+   */
   ForeignFiles run() throws IOException {
-    List<String> listed = list(commits.latest());
+    TableVersion before = commits.latest();
+    List<String> listed = list(before, TableFolders.current(before.metadata()));
     TableVersion version = commits.latest();
     Set<String> used = usedNames(version);
     List<String> own = new ArrayList<>();
@@ -59,24 +67,43 @@ final class OrphanRemoval {
       own.forEach(version.table().io()::deleteFile);
       LOG.info("Deleted {} unused files of the table {}", own.size(), version.table().name());
     }
+    if (HistoryPurge.isDue(version)) {
+      listFormerFolders(version).stream()
+          .filter(location -> !used.contains(name(location)))
+          .forEach(foreign::add);
+    }
     return new ForeignFiles(version, used, foreign);
   }
 
-  /** Returns the locations of the table's files, without empty files of other programs. */
-  private List<String> list(TableVersion version) throws ListingException {
+  private List<String> listFormerFolders(TableVersion version) throws ListingException {
+    List<String> locations = new ArrayList<>();
+    for (String folder : TableFolders.former(version.metadata())) {
+      try {
+        locations.addAll(list(version, Set.of(folder)));
+      } catch (ListingException e) {
+        if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+            .noneMatch(
+                it -> it instanceof FileNotFoundException || it instanceof NoSuchFileException)) {
+          throw new ListingException(
+              "if the former folder %s is gone, remove the table property %s"
+                  .formatted(folder, TableFolders.PROPERTY),
+              e);
+        }
+      }
+    }
+    return locations;
+  }
+
+  /** Returns the locations of the files in folders, without empty files of other programs. */
+  private List<String> list(TableVersion version, Set<String> folders) throws ListingException {
     Table table = version.table();
     if (!(table.io() instanceof SupportsPrefixOperations storage)) {
       throw new ListingException("set iceberg.catalog.io-impl to a FileIO that can", null);
     }
-    Set<String> folders = new HashSet<>(Set.of(table.location()));
-    for (String property :
-        List.of(TableProperties.WRITE_DATA_LOCATION, TableProperties.WRITE_METADATA_LOCATION)) {
-      folders.add(table.properties().getOrDefault(property, table.location()));
-    }
     Set<String> locations = new HashSet<>();
     try {
       for (String folder : folders) {
-        for (FileInfo file : storage.listPrefix(folder.endsWith("/") ? folder : folder + "/")) {
+        for (FileInfo file : storage.listPrefix(folder)) {
           if (file.size() > 0 || isOwn(version, file.location())) {
             locations.add(file.location());
           }

@@ -55,7 +55,7 @@ final class PinnedOperations implements TableOperations {
 
   @Override
   public void commit(TableMetadata base, TableMetadata updated) {
-    TableMetadata complete = PositionCopy.addTo(updated, base);
+    TableMetadata complete = TableFolders.addTo(PositionCopy.addTo(updated, base));
     try {
       catalog.commit(base, complete);
     } catch (CommitFailedException e) {

@@ -144,9 +144,11 @@ final class Sweep {
     return span == null || span.lastMillis() <= snapshot.millis();
   }
 
-  /** Returns whether the snapshot is of the current feed, which was not partial at its end. */
+  /** Returns whether the snapshot is of the only current feed. */
   private static boolean isSoleFeed(Position position, SnapshotCoverage snapshot) {
-    return position.feed().equals(snapshot.feed()) && position.feedMillis() >= snapshot.millis();
+    return snapshot.sole()
+        && position.spans().keySet().stream()
+            .allMatch(feed -> feed.equals(snapshot.feed()) || hasEnded(position, feed, snapshot));
   }
 
   /**
@@ -161,7 +163,8 @@ final class Sweep {
       throw FeedRule.undecided(version, String.join(" or ", feeds), snapshot.feed());
     }
     LOG.warn(
-        "The table {} keeps its rows of the feeds {}, which the snapshot {} does not continue",
+        "The table {} keeps its rows of the feeds {}, which the snapshot {} does not continue."
+            + " If their node has lost these documents, run defradb-compare --repair --lost-feeds ID",
         version.table().name(),
         feeds,
         snapshot.id());

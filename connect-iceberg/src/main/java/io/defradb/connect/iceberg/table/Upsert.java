@@ -1,5 +1,6 @@
 package io.defradb.connect.iceberg.table;
 
+import io.defradb.connect.consumer.ErasedReturn;
 import io.defradb.connect.consumer.SnapshotCoverage;
 import io.defradb.connect.iceberg.column.Columns;
 import io.defradb.connect.iceberg.event.Change;
@@ -16,6 +17,8 @@ import java.util.stream.Collectors;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.RowDelta;
 import org.apache.iceberg.io.CloseableIterable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Commits one batch: adds the new rows, and deletes the rows that they replace by position. Changes
@@ -23,6 +26,8 @@ import org.apache.iceberg.io.CloseableIterable;
  * commit what their new owner would commit, and needs no fencing.
  */
 final class Upsert {
+  private static final Logger LOG = LoggerFactory.getLogger(Upsert.class);
+
   private final Commits commits;
   private final String topic;
   private final Batch batch;
@@ -149,10 +154,27 @@ final class Upsert {
       files.delete(task, replaced, delta);
     }
     version.commit(delta, after);
+    reportReturns(version, erased);
     counters
         .staleEvents()
         .addAndGet(accepted.stream().filter(it -> !latest.containsKey(it.docId())).count());
     return Outcome.COMMITTED;
+  }
+
+  /** Warns of the erased documents that the batch would have brought back. */
+  private void reportReturns(TableVersion version, Set<String> erased) {
+    List<Change> ignored =
+        batch.changes().stream()
+            .filter(
+                it ->
+                    erased.contains(it.docId())
+                        && it instanceof Change.Write write
+                        && write.document() != null)
+            .toList();
+    if (!ignored.isEmpty()) {
+      counters.staleEvents().addAndGet(ignored.size());
+      LOG.warn(ErasedReturn.warning("the table " + version.table().name(), ignored.get(0).docId()));
+    }
   }
 
   /** Returns whether a batch without records tells the table something about its topic. */

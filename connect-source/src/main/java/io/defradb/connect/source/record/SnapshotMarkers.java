@@ -74,13 +74,14 @@ public final class SnapshotMarkers {
         name,
         String.format(
             Locale.ROOT,
-            "feed=%s seq=%d shard=%d/%d continues=%s complete=%b",
+            "feed=%s seq=%d shard=%d/%d continues=%s complete=%b sole=%b",
             offset.publishedFeedId(),
             mark.seq(),
             partition.shard(),
             partition.shards(),
             continued(offset),
-            mark.isComplete()));
+            mark.isComplete(),
+            !settings.isOneOfMany()));
     headers.addString(COLLECTION, partition.collection());
     sender.addTo(headers, offset);
     String topic = settings.topic(partition.collection());

@@ -2,6 +2,8 @@ package io.defradb.connect.source.settings;
 
 import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.document.JsonText;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -11,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -23,6 +26,7 @@ public final class Omissions {
   private static final String ACKS = "producer.override.acks";
   private static final String TOLERANCE = "errors.tolerance";
   private static final String CONVERTER = "value.converter";
+  private static final String KEY_CONVERTER = "key.converter";
   private static final String PROTOBUF = "ProtobufConverter";
   private static final String OWN = "io.defradb.connect.source.transform.";
   private static final String EXTRACT = OWN + "ExtractNewDocumentState";
@@ -45,6 +49,7 @@ public final class Omissions {
   private final String ofAllValues;
   private final String ofAllDocuments;
   private final String ofAllErasures;
+  private final String addressing;
   private final String changingTransform;
   private final boolean mayMixTopics;
   private final boolean dropsMarkers;
@@ -54,10 +59,10 @@ public final class Omissions {
     this.filter = ChangeFilter.of(config);
     this.format = EventConfigKeys.eventFormat(config);
     this.snapshotFilters = SnapshotConfigKeys.start(config).filters();
-    Map<?, ?> converting =
-        value(given, CONVERTER).isEmpty() ? WorkerFile.read().orElseGet(Properties::new) : given;
+    Map<?, ?> converting = converting(given, CONVERTER);
     this.ofAllValues = first(ofAllValues(filter, format), ofConverter(converting));
     this.emptiesNullLists = value(converting, CONVERTER).endsWith(PROTOBUF);
+    this.addressing = addressing(given, format);
     String ofProducer = ofProducer(given);
     this.ofAllDocuments =
         first(
@@ -120,6 +125,36 @@ public final class Omissions {
    */
   public String ofErasures(String collection) {
     return format.keys().of(collection).isEmpty() ? ofAllErasures : KeyColumns.KEY;
+  }
+
+  /** Returns a digest of the settings after whose change a tombstone misses the earlier records. */
+  public String addressing() {
+    return addressing;
+  }
+
+  private static String addressing(Map<String, String> given, EventFormat format) {
+    Map<?, ?> converting = converting(given, KEY_CONVERTER);
+    String converter = value(converting, KEY_CONVERTER);
+    List<String> parts =
+        new ArrayList<>(List.of(converter.substring(converter.lastIndexOf('.') + 1)));
+    if (converter.endsWith("JsonConverter")) {
+      parts.add(
+          value(converting, KEY_CONVERTER + ".schemas.enable").equalsIgnoreCase("false")
+              ? ""
+              : format.schemaName(value(given, TopicConfigKeys.PREFIX)));
+    }
+    for (String alias : value(given, "transforms").split(",", -1)) {
+      String key = "transforms." + alias.strip();
+      if (value(given, key + ".type").equals(REGEX_ROUTER)) {
+        parts.add(value(given, key + ".regex") + "=" + value(given, key + ".replacement"));
+      }
+    }
+    return UUID.nameUUIDFromBytes(parts.toString().getBytes(StandardCharsets.UTF_8)).toString();
+  }
+
+  /** Returns the settings that configure a converter: the connector's, or else the worker's. */
+  private static Map<?, ?> converting(Map<String, String> given, String converter) {
+    return value(given, converter).isEmpty() ? WorkerFile.read().orElseGet(Properties::new) : given;
   }
 
   /** Returns the setting of a transform that may change values; empty if there is none. */

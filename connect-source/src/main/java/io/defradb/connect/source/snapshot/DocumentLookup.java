@@ -59,7 +59,15 @@ public final class DocumentLookup {
       long seq,
       boolean isLive,
       String feedId,
-      long asOf) {}
+      long asOf) {
+
+    /** Returns the state for a caller that knows that the collection has evicted documents. */
+    public Found inEvictingCollection() {
+      return state == State.ABSENT
+          ? new Found(docId, State.UNKNOWN, heads, seq, isLive, feedId, asOf)
+          : this;
+    }
+  }
 
   /**
    * A document as a snapshot shows it.

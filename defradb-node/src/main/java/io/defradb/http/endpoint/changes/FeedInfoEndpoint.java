@@ -112,6 +112,7 @@ final class FeedInfoEndpoint implements Endpoint {
       if (hasConnector.test(publication.connector())) {
         json.beginObject().name("topic").string(publication.topic());
         json.name("derivedFeeds").string(publication.derivedFeeds());
+        json.name("evicted").bool(publication.hasEvicted());
         json.name("erasedThrough").beginArray();
         publication.erasedThrough().forEach(seq -> json.number(seq));
         json.endArray().endObject();

@@ -52,6 +52,8 @@ final class PutConsumerEndpoint implements Endpoint {
                           .text("topic")
                           .text("obstacle")
                           .text("derivedFeeds")
+                          .text("addressing")
+                          .flag("evicted")
                           .with("erasedThrough", new JsonType.ListOf(JsonType.Simple.INTEGER))));
   private static final JsonShape SHAPE =
       JsonShape.of("http.consumerRequest")
@@ -155,7 +157,9 @@ final class PutConsumerEndpoint implements Endpoint {
                       given.text("derivedFeeds"),
                       positions,
                       seq,
-                      false));
+                      false,
+                      given.text("addressing"),
+                      given.get("evicted").asBoolean()));
             });
     return publications;
   }

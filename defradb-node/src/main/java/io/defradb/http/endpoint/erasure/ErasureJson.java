@@ -107,7 +107,7 @@ final class ErasureJson {
     json.endArray()
         .name("tables")
         .string(
-            "unknown: the node does not see whether the consumers of these topics have applied the erasure");
+            "unknown: the node does not see whether the consumers of these topics have applied the erasure, or whether Kafka has removed the earlier records. Compaction misses them in a topic that has got more partitions");
   }
 
   private static void node(JsonWriter json, ErasureStatus.Node node) {

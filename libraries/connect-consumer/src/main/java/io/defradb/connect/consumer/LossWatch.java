@@ -1,16 +1,15 @@
 package io.defradb.connect.consumer;
 
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +32,7 @@ public final class LossWatch {
 
   private final String topic;
   private final TopicLog log;
+  private final Compaction compaction;
   private final boolean acceptsLoss;
   private final InstantSource clock;
   private final Map<Integer, Long> offsets = new HashMap<>();
@@ -44,13 +44,14 @@ public final class LossWatch {
   /** The partitions whose next record follows records that were deleted. */
   private final Set<Integer> trimmed = new HashSet<>();
 
+  /** The partitions of a new reader that have delivered no record yet. */
+  private final Set<Integer> unread = new HashSet<>();
+
   private String topicId = "";
 
   /** Whether the stored progress covers the whole topic, so that other partitions are new. */
   private boolean isKnown;
 
-  private boolean mayReadSettings = true;
-  private long tombstoneMillis = Long.MAX_VALUE;
   private long dueMillis;
   private long gapsDueMillis;
   private long jumpsDueMillis;
@@ -69,6 +70,7 @@ public final class LossWatch {
   public LossWatch(String topic, TopicLog log, boolean acceptsLoss, InstantSource clock) {
     this.topic = topic;
     this.log = log;
+    this.compaction = new Compaction(topic, log, LOG::warn);
     this.acceptsLoss = acceptsLoss;
     this.clock = clock;
   }
@@ -76,8 +78,12 @@ public final class LossWatch {
   /** Continues after a start. Returns false if the stored offsets belong to an earlier topic. */
   public boolean resume(Progress stored) {
     topicId = Broker.retried(log::id);
-    tombstoneMillis = Broker.retried(this::queryTombstoneMillis);
-    Map<Integer, Long> ends = Broker.retried(log::ends);
+    Map<Integer, Long> ends =
+        Broker.retried(
+            () -> {
+              compaction.refresh();
+              return log.ends();
+            });
     if ((stored.topicId() != null && !stored.topicId().equals(topicId))
         || stored.offsets().entrySet().stream()
             .anyMatch(next -> next.getValue() > ends.getOrDefault(next.getKey(), 0L))) {
@@ -95,6 +101,11 @@ public final class LossWatch {
   public Map<Integer, Long> open(Collection<Integer> partitions) {
     Map<Integer, Long> beginnings = Broker.retried(log::beginnings);
     Map<Integer, Long> starts = new HashMap<>();
+    if (offsets.isEmpty()) {
+      unread.addAll(partitions);
+    } else if (isKnown && !offsets.keySet().containsAll(partitions)) {
+      compaction.noteAddedPartitions();
+    }
     for (int partition : partitions) {
       long beginning = beginnings.getOrDefault(partition, 0L);
       if (isKnown || offsets.containsKey(partition)) {
@@ -125,6 +136,9 @@ public final class LossWatch {
     offsets.merge(partition, offset + 1, Math::max);
     long now = clock.millis();
     readMillis.merge(partition, Math.min(millis, now), Math::max);
+    if (unread.remove(partition)) {
+      compaction.checkFirstRecord(now - millis);
+    }
     // Once the record is committed, a restart no longer sees the gap. A compacted topic has too
     // many gaps to ask about each at once.
     if (isJump && now >= jumpsDueMillis) {
@@ -142,13 +156,9 @@ public final class LossWatch {
     }
     long now = clock.millis();
     long read = readMillis.getOrDefault(partition, now);
-    // A single offset may be the marker of a transaction. A delete and its tombstone have two.
-    if (offset > next + 1 && now - read > tombstoneMillis) {
-      report(
-          ("%s-%d was read as of %s, and compaction has removed later records. The topic keeps"
-                  + " tombstones for %d ms (delete.retention.ms), so deletes and erasures may have"
-                  + " expired unread")
-              .formatted(topic, partition, Instant.ofEpochMilli(read), tombstoneMillis));
+    Optional<String> loss = compaction.findLoss(partition, offset - next, read, now);
+    if (loss.isPresent()) {
+      report(loss.get());
       readMillis.put(partition, now);
     }
     gaps.putIfAbsent(partition, next);
@@ -187,10 +197,12 @@ public final class LossWatch {
       }
       gapsDueMillis = now + INTERVAL_MIN.toMillis();
       if (isDue) {
-        tombstoneMillis = queryTombstoneMillis();
+        compaction.refresh();
         noteIdlePartitions(now);
         dueMillis =
-            Math.max(gapsDueMillis, now + Math.min(INTERVAL.toMillis(), tombstoneMillis / 4));
+            Math.max(
+                gapsDueMillis,
+                now + Math.min(INTERVAL.toMillis(), compaction.idlePeriod().toMillis()));
       }
       gaps.clear();
     } catch (KafkaException e) {
@@ -226,7 +238,7 @@ public final class LossWatch {
       long end = ends.getOrDefault(partition, 0L);
       if (log.isRead(Map.of(partition, end), this::next)) {
         advance(partition, end);
-        if (now - readMillis.getOrDefault(partition, 0L) > tombstoneMillis / 4) {
+        if (now - readMillis.getOrDefault(partition, 0L) > compaction.idlePeriod().toMillis()) {
           readMillis.put(partition, now);
         }
       }
@@ -239,19 +251,6 @@ public final class LossWatch {
           "%s-%d was read up to offset %d, but the topic has deleted the records before %d"
               .formatted(topic, partition, next, beginning));
       trimmed.add(partition);
-    }
-  }
-
-  private long queryTombstoneMillis() {
-    try {
-      return log.tombstoneMillis().orElse(Long.MAX_VALUE);
-    } catch (AuthorizationException e) {
-      if (mayReadSettings) {
-        LOG.warn(
-            "Expired tombstones are not noticed without the right DescribeConfigs for {}", topic);
-      }
-      mayReadSettings = false;
-      return Long.MAX_VALUE;
     }
   }
 

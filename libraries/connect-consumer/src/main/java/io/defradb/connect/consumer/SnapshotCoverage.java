@@ -15,6 +15,7 @@ import java.util.zip.CRC32;
  * @param seq every event of the snapshot shows its document as of this position, or a later one
  * @param continues the earlier feeds of the same node
  * @param complete whether the snapshot has every document of its shard, and none was ever evicted
+ * @param sole whether the source reads a single node, so that no other feed is current
  * @param millis time at which the source ended the snapshot
  */
 public record SnapshotCoverage(
@@ -24,6 +25,7 @@ public record SnapshotCoverage(
     int shards,
     Set<String> continues,
     boolean complete,
+    boolean sole,
     long millis) {
 
   public SnapshotCoverage {
@@ -55,6 +57,7 @@ public record SnapshotCoverage(
               .filter(feed -> !feed.isEmpty())
               .collect(Collectors.toSet()),
           Objects.equals(parts.get("complete"), "true"),
+          Objects.equals(parts.get("sole"), "true"),
           millis);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException("the header of its snapshot marker cannot be read", e);

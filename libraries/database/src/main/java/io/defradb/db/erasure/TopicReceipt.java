@@ -45,7 +45,7 @@ public record TopicReceipt(String connector, String topic, String obstacle, bool
     }
     String cause =
         obstacle.isEmpty()
-            ? "the connector has not published the erasure in this topic. Run it, or remove"
+            ? "the connector has not published the erasure in this topic, or has changed its key converter or routing since the documents were sent. Run it, or remove"
             : "the erasure may miss the keys of the documents, because the connector has used "
                 + obstacle
                 + ". Remove";

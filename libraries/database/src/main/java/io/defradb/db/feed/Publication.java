@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  *     #UNPUBLISHED}
  * @param settledThrough the log entry up to which no erasure waits for this topic
  * @param isReleased whether the connector was removed, and has not reported since
+ * @param addressing a digest of the settings that decide the bytes of keys and the final topic
+ * @param hasEvicted whether the connector has ever seen the collection evict, which a restored or
+ *     replaced node does not know by itself
  */
 public record Publication(
     String collection,
@@ -29,7 +32,9 @@ public record Publication(
     String derivedFeeds,
     List<Long> erasedThrough,
     long settledThrough,
-    boolean isReleased) {
+    boolean isReleased,
+    String addressing,
+    boolean hasEvicted) {
   /** The position of a shard of which nothing was published. */
   public static final long UNPUBLISHED = -1;
 
@@ -37,7 +42,8 @@ public record Publication(
 
   public Publication {
     erasedThrough = List.copyOf(erasedThrough);
-    if (Stream.of(topic, obstacle, derivedFeeds).anyMatch(text -> text.length() > CHARS_MAX)) {
+    if (Stream.of(topic, obstacle, derivedFeeds, addressing)
+        .anyMatch(text -> text.length() > CHARS_MAX)) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT,
           "the texts of a publication can have at most 2000 characters");
@@ -80,22 +86,41 @@ public record Publication(
     }
     String feeds = report.derivedFeeds.isEmpty() ? derivedFeeds : report.derivedFeeds;
     return new Publication(
-        collection, connector, topic, obstacle, feeds, positions, settledThrough, false);
+        collection,
+        connector,
+        topic,
+        obstacle,
+        feeds,
+        positions,
+        settledThrough,
+        false,
+        addressing,
+        hasEvicted || report.hasEvicted);
   }
 
   Publication released(long seq) {
     return new Publication(
-        collection, connector, topic, obstacle, derivedFeeds, erasedThrough, seq, true);
+        collection,
+        connector,
+        topic,
+        obstacle,
+        derivedFeeds,
+        erasedThrough,
+        seq,
+        true,
+        addressing,
+        hasEvicted);
   }
 
   byte[] key() {
-    return new ByteSink().text(collection).text(connector).text(topic).text(obstacle).toBytes();
+    var out = new ByteSink().text(collection).text(connector).text(topic).text(obstacle);
+    return (addressing.isEmpty() ? out : out.text(addressing)).toBytes();
   }
 
   byte[] value() {
     var out = new ByteSink().text(derivedFeeds).varint(erasedThrough.size());
     erasedThrough.forEach(seq -> out.varint(seq + 1));
-    return out.varint(settledThrough).octet(isReleased ? 1 : 0).toBytes();
+    return out.varint(settledThrough).bool(isReleased).bool(hasEvicted).toBytes();
   }
 
   static Publication decode(byte[] key, byte[] value) {
@@ -109,6 +134,8 @@ public record Publication(
         in.text(),
         in.list(each -> each.varint() - 1),
         in.varint(),
-        in.octet() == 1);
+        in.bool(),
+        name.isAtEnd() ? "" : name.text(),
+        !in.isAtEnd() && in.bool());
   }
 }

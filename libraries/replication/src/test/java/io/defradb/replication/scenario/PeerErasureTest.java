@@ -177,7 +177,8 @@ class PeerErasureTest extends RetentionNodes {
   private static void notePublished(Feed feed, long seq) {
     List<Long> positions = List.of(seq, Publication.UNPUBLISHED);
     feed.notePublications(
-        List.of(new Publication(READING, "lake", "readings", "", "", positions, 1, false)));
+        List.of(
+            new Publication(READING, "lake", "readings", "", "", positions, 1, false, "", false)));
   }
 
   @Test

@@ -28,9 +28,6 @@ final class Incidents {
 
   boolean wasMaskChanged;
 
-  /** Whether the source has had to derive a feed ID, which makes its feed partial. */
-  boolean wasCopyUnannounced;
-
   /** Returns the hub of a feed ID, which the source may have derived from the hub's own ID. */
   Member hubOf(String feed) {
     Member hub = feeds.get(feed.split("-", 2)[0]);

@@ -165,7 +165,7 @@ public final class Lake implements Feature {
     if (source.isStreaming(copy.node.feed().id())
         && source.settings.get("snapshot.mode").equals("when_needed")) {
       world.trace.remark("the source meets the copied files of %s", copy);
-      incidents.wasCopyUnannounced = true;
+
       machine.spend(BACKOFF);
       runSource(() -> source.turn(POLLS_MAX));
       source.flushOffsets();

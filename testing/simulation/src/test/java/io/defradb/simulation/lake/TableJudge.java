@@ -1,7 +1,6 @@
 package io.defradb.simulation.lake;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.Publication;
 import io.defradb.document.DocId;
 import io.defradb.simulation.feature.Evictions;
@@ -277,18 +276,7 @@ final class TableJudge {
     boolean isOfThisFeed = row.feed().equals(hub.node.feed().id());
     return !canBeComplete()
         || incidents.keepsUnsweptRows
-        || (incidents.keepsFormerFeeds && !isOfThisFeed)
-        || (!continues(hub, row.feed()) && (isPartial(hub) || incidents.wasCopyUnannounced));
-  }
-
-  private static boolean continues(Member hub, String feed) {
-    Feed own = hub.node.feed();
-    return feed.startsWith(own.id()) || own.origins().keySet().stream().anyMatch(feed::startsWith);
-  }
-
-  /** Returns whether a hub continues a backup, or has removed entries of its log. */
-  private static boolean isPartial(Member hub) {
-    return !hub.node.feed().origins().isEmpty() || hub.node.feed().info().oldestSeq() > 1;
+        || (incidents.keepsFormerFeeds && !isOfThisFeed);
   }
 
   private void requireErased(Member hub, Verdict verdict) {

@@ -59,7 +59,7 @@ class ConnectorsAfterRestoreTest {
         assertThat(new TopicCopy(ahead.committed()).ends())
             .singleElement()
             .asString()
-            .matches(".* continues=\\w+ complete=true");
+            .matches(".* continues=\\w+ complete=true sole=true");
         assertThat(headers(behind)).contains("defradb.partial").doesNotContain("defradb.group");
         assertThat(headers(ahead)).as("marks events that can repeat").contains("defradb.group");
 
@@ -89,7 +89,7 @@ class ConnectorsAfterRestoreTest {
               client.graphql("mutation { create_Visits(input: {visits: 1}) { id } }", Map.of()));
       SourceMember source = source(node, "late");
       try {
-        awaitCopy(source, "1");
+        read(source, 1);
         node.restore(folder.resolve("target"));
 
         source.resetOffsets();

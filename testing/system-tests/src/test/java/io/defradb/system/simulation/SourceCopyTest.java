@@ -99,6 +99,26 @@ class SourceCopyTest extends SourceOnNode {
     assertThat(hasWarned("Another connector has written the topic")).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "key.converter.schemas.enable=true",
+        "transforms=t;transforms.t.type=org.apache.kafka.connect.transforms.RegexRouter"
+      })
+  void givenOtherKeysOrAnotherRoute_whenADocumentIsErased_thenTheFormerRecordsKeepTheOrderOpen(
+      String change) {
+    publish("n: Int", "key.converter=JsonConverter;key.converter.schemas.enable=false", 1);
+    awaitPublication();
+    source.reconfigure(settings(change));
+    String order = erase(1);
+    awaitColumn("n");
+
+    source.kill(); // a new task reports at once
+    turnUntil(() -> call("GET", order, "").at("/topics/1/settled").asBoolean());
+
+    assertThat(call("GET", order, "").at("/topics/0/detail").asText()).contains("key converter");
+  }
+
   @Test
   void givenAnOffsetThatSkipsAnErasure_whenResumed_thenTheErasureIsSent() {
     publish("n: Int", "", 1, 2);
@@ -364,7 +384,8 @@ class SourceCopyTest extends SourceOnNode {
     source.alterOffsets(Map.of());
 
     turnUntil(() -> !copy().ends().isEmpty());
-    assertThat(copy().ends().get(0)).matches("feed=(\\w+)-1 .* continues=\\1 complete=true");
+    assertThat(copy().ends().get(0))
+        .matches("feed=(\\w+)-1 .* continues=\\1 complete=true sole=true");
     assertThat(copy().column("n")).contains("1").doesNotContain("2");
   }
 
@@ -454,7 +475,14 @@ class SourceCopyTest extends SourceOnNode {
     source.kill();
 
     turnUntil(() -> !copy().ends().isEmpty());
-    assertThat(copy().ends().get(0)).endsWith("complete=false");
+    assertThat(copy().ends().get(0)).contains("complete=false");
+
+    source.resetOffsets();
+    turnUntil(() -> copy().ends().size() == 2);
+
+    assertThat(copy().ends().get(1))
+        .as("the node remembers it for the topic")
+        .contains("complete=false");
   }
 
   /** The task notices the copy while it runs, or by its offsets. */
@@ -479,7 +507,9 @@ class SourceCopyTest extends SourceOnNode {
 
     turnUntil(() -> !copy().ends().isEmpty());
     assertThat(copy().ends().get(0))
-        .matches("feed=%s-1 seq=\\d+ shard=0/1 continues=%s complete=true".formatted(feed, feed));
+        .matches(
+            "feed=%s-1 seq=\\d+ shard=0/1 continues=%s complete=true sole=true"
+                .formatted(feed, feed));
     awaitColumn("n", "1", "3");
     turnUntil(() -> state().at("/publications/0/derivedFeeds").asText().equals(feed + "-1"));
     source.alterOffsets(Map.of());

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.data.Schema;
@@ -49,6 +50,7 @@ public final class Comparison {
    *     commits of the table
    * @param timeout the time after which a table that is still catching up fails the comparison
    * @param transform a transform that may change values; empty if there is none
+   * @param lostFeeds the feeds of former nodes whose rows are surplus unless a node has them
    * @param repair null = no repair
    */
   public record Options(
@@ -56,6 +58,7 @@ public final class Comparison {
       Duration timeout,
       int samplesMax,
       String transform,
+      Set<String> lostFeeds,
       @Nullable Repair repair) {}
 
   private enum Ending {
@@ -113,7 +116,9 @@ public final class Comparison {
     /** Returns the result, or null if the comparison must begin again. */
     @Nullable Result run() throws IOException, InterruptedException {
       for (Node node : nodes) {
-        collections.add(new PublishedCollection(node.settings(), node.hub().client(), collection));
+        collections.add(
+            new PublishedCollection(
+                node.settings(), node.hub().client(), collection, options.lostFeeds()));
       }
       if (options.transform().isEmpty()) {
         collections.forEach(each -> each.documentSchema().ifPresent(schemas::add));
@@ -266,6 +271,10 @@ public final class Comparison {
       }
       if (tally.count(Verdict.NEWER) > 0) {
         notes.add("The newer rows have changed meanwhile, and were compared only by commit.");
+      }
+      if (resent > 0 && tally.count(Verdict.MISSING) > 0) {
+        notes.add(
+            "A writer ignores a document that it has erased, and logs that. Erase it at the node, too.");
       }
       notes.addAll(repairNotes);
       String error =

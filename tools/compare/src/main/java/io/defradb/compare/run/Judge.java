@@ -266,7 +266,9 @@ final class Judge {
     return now.node().collection().continuesFeed(row.feed())
         ? now.decide(Verdict.UNVERIFIABLE, "the node may have evicted or lost it", true)
         : now.decide(
-            Verdict.UNVERIFIABLE, "from the feed " + row.feed() + " of another node", false);
+            Verdict.UNVERIFIABLE,
+            "from the feed " + row.feed() + " of another node; see --lost-feeds",
+            false);
   }
 
   /** Returns whether the row may be the last copy of a document that no node knows any more. */
