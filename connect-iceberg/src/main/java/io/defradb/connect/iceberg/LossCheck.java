@@ -3,6 +3,7 @@ package io.defradb.connect.iceberg;
 import io.defradb.connect.consumer.Broker;
 import io.defradb.connect.consumer.Compaction;
 import io.defradb.connect.consumer.TopicEnds;
+import io.defradb.connect.consumer.TopicLog;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
 import io.defradb.connect.iceberg.table.Batch;
 import io.defradb.connect.iceberg.table.CurrentStateTable;
@@ -23,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a topic has lost records that its table lacks: by retention, by the expiry of
- * tombstones, or because it was created again. Compaction and transactions also leave gaps between
- * offsets, so only the broker can tell. For one thread.
+ * tombstones, or because it was truncated or created again. Compaction and transactions also leave
+ * gaps between offsets, so only the broker can tell. For one thread.
  */
 final class LossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(LossCheck.class);
@@ -94,10 +95,26 @@ final class LossCheck {
     batch.identify(id);
     if (id.equals(stored.topicId())) {
       batch.noteBeginnings(stored.beginnings());
-      return stored;
+      return afterTruncations(stored);
     }
     reportLoss(createdAgain());
     table.restartTopic(stored.topicId(), id);
+    return table.progress();
+  }
+
+  private CurrentStateTable.Progress afterTruncations(CurrentStateTable.Progress stored)
+      throws IOException {
+    Map<Integer, Long> truncations =
+        broker.endsOf(topic).findTruncations(stored.offsets(), stored.readMillis());
+    if (truncations.isEmpty()) {
+      return stored;
+    }
+    reportLoss(
+        TopicLog.describeTruncations(topic, truncations)
+            + ", so the table "
+            + name
+            + " may lack records");
+    table.rewind(truncations);
     return table.progress();
   }
 
@@ -114,7 +131,7 @@ final class LossCheck {
   /** Returns the failure for a partition that continues before the table's offset. */
   ConnectException wentBack(int partition, long expected, long offset) {
     String loss =
-        "The table %s has %s-%d up to offset %d, but the topic continues at %d: it was created again"
+        "The table %s has %s-%d up to offset %d, but the topic continues at %d: it was created again or truncated"
             .formatted(name, topic, partition, expected, offset);
     if (isLossFatal) {
       return new ConnectException(loss + REMEDY);
@@ -155,7 +172,7 @@ final class LossCheck {
     trimmed.remove(partition);
     if (record.timestamp() != null) {
       long now = System.currentTimeMillis();
-      batch.markRead(partition, Math.min(record.timestamp(), now));
+      batch.markRead(partition, record.timestamp());
       if (isTableNew && expected == 0) {
         compaction.checkFirstRecord(now - record.timestamp());
       }
@@ -363,7 +380,7 @@ final class LossCheck {
     for (int partition : batch.starts().keySet()) {
       long next = batch.next(partition);
       long end = ends.getOrDefault(partition, 0L);
-      if (next >= end || !log.mayHaveRecords(partition, next, end)) {
+      if (next == end || (next < end && !log.mayHaveRecords(partition, next, end))) {
         checkTombstones(partition, end);
         batch.markRead(partition, now);
       }

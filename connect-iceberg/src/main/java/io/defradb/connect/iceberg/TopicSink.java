@@ -198,6 +198,7 @@ final class TopicSink {
         return false;
       }
     }
+    table.requireOffsets(batch.starts());
     if (table.hasPendingSweep()) {
       losses.checkTopicId();
     }

@@ -73,6 +73,15 @@ class ForeignFilesTest extends LakeFixture {
   }
 
   @Test
+  void givenPartitionValuesInSummaries_whenADocumentIsErased_thenTheTaskNamesTheMetadataFiles() {
+    lake.table().updateSpec().addField("name").commit();
+    lake.table().updateProperties().set("write.summary.partition-limit", "100").commit();
+    topic.erase("a");
+
+    assertThatThrownBy(() -> lake.write(topic)).hasMessageContaining("earlier metadata files");
+  }
+
+  @Test
   void givenPartitions_whenAnUnusedManifestListHasTheirBounds_thenItIsNamed() {
     lake.table().updateSpec().addField("name").commit();
     topic.put("a", "secret", 2);

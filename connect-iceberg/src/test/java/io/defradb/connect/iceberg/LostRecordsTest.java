@@ -152,6 +152,40 @@ class LostRecordsTest extends LakeFixture {
   }
 
   @Test
+  void givenABrokerThatLostItsLastRecords_whenTheirOffsetsAreUsedAgain_thenNoRecordIsSkipped()
+      throws IOException {
+    topic.put("b", "Bob", 1);
+    topic.put("b", "Bob", 2);
+    write();
+    topic.partitions.get(0).remove(1);
+    assertThatThrownBy(this::write).hasMessageContaining("has lost the last records");
+
+    topic.millis = System.currentTimeMillis() + 60_000;
+    topic.put("d", "Dan", 1);
+    topic.put("b", "Bob", 3);
+    assertThatThrownBy(this::write).hasMessageContaining("has lost the last records");
+
+    lake.settings.put("iceberg.fail-on-data-loss", "false");
+    write();
+    lake.settings.remove("iceberg.fail-on-data-loss");
+    write();
+    assertThat(lake.users()).containsExactly("b Bob 3", "d Dan 1");
+  }
+
+  @Test
+  void givenAnIdleTask_whenItsTableIsRolledBack_thenItsMaintenanceFails() {
+    topic.put("b", "Bob", 1);
+    TopicSink running = write();
+    long first = lake.table().currentSnapshot().snapshotId();
+    topic.put("b", "Bob", 2);
+    deliver(running);
+
+    lake.table().manageSnapshots().rollbackTo(first).commit();
+
+    assertThatThrownBy(() -> running.maintain(() -> true)).hasMessageContaining("rolled back");
+  }
+
+  @Test
   void givenANewTableOfACompactedTopic_thenItsGapsAreNoLoss() throws IOException {
     expireDeleteInOtherPartition();
     topic.put("a", "Ann", 1);
@@ -285,6 +319,14 @@ class LostRecordsTest extends LakeFixture {
     @Override
     public Map<Integer, Long> beginnings() {
       return topic.beginnings;
+    }
+
+    @Override
+    public long firstAfter(int partition, long millis, long limit) {
+      return records(partition, 0).stream()
+          .filter(record -> record.timestamp() > millis)
+          .mapToLong(SinkRecord::kafkaOffset)
+          .reduce(limit, Math::min);
     }
 
     @Override

@@ -69,7 +69,9 @@ final class CollectionWriter implements AutoCloseable {
       columns = new FieldColumns(name, stored.columns(), types, options.newColumns());
       sweeps = options.acceptsLoss() ? stored.sweeps().afterLoss(startMillis) : stored.sweeps();
       offsetBase = stored.offsetBase();
-      if (!losses.resume(storedProgress())) {
+      Map<Integer, Long> dated = new HashMap<>(); // A file is written before its state.
+      stored.partitions().forEach((partition, at) -> dated.put(partition, at.next() - offsetBase));
+      if (!losses.resume(storedProgress(), dated)) {
         offsetBase = changelogs.values().stream().mapToLong(Changelog::next).max().orElse(0);
       }
     } catch (IOException | SQLException | RuntimeException e) {

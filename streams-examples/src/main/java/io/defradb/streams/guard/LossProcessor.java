@@ -8,13 +8,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.serialization.Serde;
 import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Named;
+import org.apache.kafka.streams.processor.FailOnInvalidTimestamp;
 import org.apache.kafka.streams.processor.PunctuationType;
 import org.apache.kafka.streams.processor.api.ContextualFixedKeyProcessor;
 import org.apache.kafka.streams.processor.api.FixedKeyProcessorContext;
@@ -69,7 +72,17 @@ public final class LossProcessor extends ContextualFixedKeyProcessor<JsonNode, J
             safeguards.acceptsLoss(),
             () -> Instant.ofEpochMilli(context.currentSystemTimeMs()));
     Supplier<Map<Integer, Long>> committed = () -> safeguards.committed().apply(topic);
-    losses.resume(withCommitted(partition, Broker.retried(committed).get(partition)));
+    boolean seesAllTimestamps =
+        !safeguards.hasDeadLetters()
+            && Objects.requireNonNullElse(
+                    context
+                        .appConfigs()
+                        .get(StreamsConfig.DEFAULT_TIMESTAMP_EXTRACTOR_CLASS_CONFIG),
+                    FailOnInvalidTimestamp.class)
+                .equals(FailOnInvalidTimestamp.class);
+    losses.resume(
+        withCommitted(partition, Broker.retried(committed).get(partition)),
+        seesAllTimestamps ? stored.offsets() : Map.of());
     losses.open(List.of(partition));
     watch = losses;
     context.schedule(

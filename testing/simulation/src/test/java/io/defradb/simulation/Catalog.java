@@ -38,6 +38,7 @@ import io.defradb.simulation.feature.Writes;
 import io.defradb.simulation.lake.Compactions;
 import io.defradb.simulation.lake.HubSwitches;
 import io.defradb.simulation.lake.Lake;
+import io.defradb.simulation.lake.LostTails;
 import io.defradb.simulation.lake.Masks;
 import io.defradb.simulation.lake.MorePartitions;
 import io.defradb.simulation.lake.NewTopics;
@@ -104,7 +105,8 @@ enum Catalog {
   COMPACTIONS(LAKE, Compactions::new, 40, 4),
   TRUNCATIONS(LAKE, Truncations::new, 60, 2),
   VERSION_SWITCHES(LAKE, VersionSwitches::new, 35, 2),
-  MASKS(LAKE, Masks::new, 30, 1);
+  MASKS(LAKE, Masks::new, 30, 1),
+  LOST_TAILS(LAKE, LostTails::new, 50, 1);
 
   /** The share of the seeds that choose the feature. */
   private final int percent;

@@ -19,6 +19,8 @@ import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.kafka.connect.data.Field;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Derives the columns of a table from the Connect schema of a collection's documents. They are the
@@ -37,6 +39,8 @@ public final class Columns {
           NestedField.required(2, FEED, Types.StringType.get()),
           NestedField.required(3, SEQ, Types.LongType.get()),
           NestedField.required(4, CID, Types.StringType.get()));
+
+  private static final Logger LOG = LoggerFactory.getLogger(Columns.class);
 
   private Columns() {}
 
@@ -95,8 +99,22 @@ public final class Columns {
               }
             });
     if (!update.apply().sameSchema(before)) {
+      List<String> returning =
+          names(fields, before).values().stream().filter(name -> wasRemoved(table, name)).toList();
       update.commit();
+      if (!returning.isEmpty()) {
+        LOG.warn(
+            "The columns {} of the table {} were renamed or dropped, and are added again."
+                + " They are null in all existing rows until the source sends a new snapshot",
+            returning,
+            table.name());
+      }
     }
+  }
+
+  private static boolean wasRemoved(Table table, String column) {
+    return table.schema().asStruct().field(column) == null
+        && table.schemas().values().stream().anyMatch(it -> it.asStruct().field(column) != null);
   }
 
   private static void evolve(UpdateSchema update, Schema table, String name, Type wanted) {

@@ -98,6 +98,11 @@ public final class CurrentStateTable {
     }
   }
 
+  /** Moves partitions back to the offsets that the broker has used again. */
+  public void rewind(Map<Integer, Long> offsets) throws IOException {
+    Objects.requireNonNull(load()).update(position -> position.rewoundTo(offsets));
+  }
+
   /** Returns whether {@link #prepareFor} has nothing to do. */
   public boolean isPreparedFor(Change change) {
     Schema document = schemaOf(change);
@@ -195,6 +200,22 @@ public final class CurrentStateTable {
     }
     commits = null;
     mappings.clear();
+  }
+
+  /** Throws if the table no longer has the offsets that a writer has committed. */
+  public void requireOffsets(Map<Integer, Long> committed) {
+    Commits table = load();
+    if (table != null) {
+      requireOffsets(table.latest(), committed);
+    }
+  }
+
+  static void requireOffsets(TableVersion version, Map<Integer, Long> committed) {
+    if (committed.entrySet().stream()
+        .anyMatch(it -> version.position().next(it.getKey()) < it.getValue())) {
+      throw version.unusable(
+          "was rolled back or replaced: restart the writer, which continues at the table's offsets");
+    }
   }
 
   static void requireTopic(TableVersion version, String topic) {

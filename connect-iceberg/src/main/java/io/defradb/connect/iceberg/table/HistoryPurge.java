@@ -17,6 +17,7 @@ import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.RewriteManifests;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.io.OutputFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,7 +75,23 @@ final class HistoryPurge {
                   remaining.subList(0, Math.min(remaining.size(), FILES_IN_MESSAGE_MAX)),
                   confirmation(clean)));
     }
+    requireNoPartitionSummaries(clean);
     commits.update(position -> position.withPurged(clean.position().erasedCount()));
+  }
+
+  /** The summaries of snapshots stay in earlier metadata files after their expiry. */
+  private static void requireNoPartitionSummaries(TableVersion version) {
+    String property = TableProperties.WRITE_PARTITION_SUMMARY_LIMIT;
+    if (version.metadata().propertyAsInt(property, 0) > 0
+        && version.table().specs().values().stream().anyMatch(PartitionSpec::isPartitioned)) {
+      throw version.unusable(
+          "has the property "
+              + property
+              + ", so its earlier metadata files may have erased partition values. Delete all"
+              + " files *.metadata.json except the current file, remove the property, and restart"
+              + " the task. "
+              + confirmation(version));
+    }
   }
 
   /** Plans on one version, because Iceberg can fail for snapshots that have expired meanwhile. */

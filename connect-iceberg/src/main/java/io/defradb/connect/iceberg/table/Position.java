@@ -147,6 +147,15 @@ record Position(
         });
   }
 
+  /** Returns the position at earlier offsets. Ended snapshots may have lost records. */
+  Position rewoundTo(Map<Integer, Long> earlier) {
+    return with(
+        next -> {
+          earlier.forEach((partition, offset) -> next.offsets.merge(partition, offset, Math::min));
+          next.sweeps = List.of();
+        });
+  }
+
   /** Returns the position at the beginning of a topic that was created again. */
   Position inNewTopic(@Nullable String id) {
     return with(

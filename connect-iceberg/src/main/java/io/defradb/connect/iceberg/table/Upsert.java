@@ -189,15 +189,7 @@ final class Upsert {
     if (id != null && batch.topicId() != null && !id.equals(batch.topicId())) {
       throw version.unusable("has the offsets of another topic of that name: restart the writer");
     }
-    batch
-        .starts()
-        .forEach(
-            (partition, start) -> {
-              if (version.position().next(partition) < start) {
-                throw version.unusable(
-                    "was rolled back or replaced: restart the writer, which continues at the table's offsets");
-              }
-            });
+    CurrentStateTable.requireOffsets(version, batch.starts());
   }
 
   /** Returns the changes of the feeds that count. Throws if the operator must decide on a feed. */

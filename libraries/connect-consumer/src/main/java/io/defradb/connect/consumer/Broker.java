@@ -16,7 +16,7 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
@@ -139,7 +139,20 @@ public class Broker implements AutoCloseable {
 
       @Override
       public boolean mayHaveRecords(int partition, long from, long to) {
-        return read(new TopicPartition(topic, partition), from, to);
+        // An open transaction blocks the read, and counts as a record.
+        return find(new TopicPartition(topic, partition), from, to, Long.MIN_VALUE).orElse(-1) < to;
+      }
+
+      @Override
+      public long firstAfter(int partition, long millis, long limit) {
+        var asked = new TopicPartition(topic, partition);
+        var request = Map.of(asked, OffsetSpec.forTimestamp(millis + 1));
+        long found = get(admin().listOffsets(request).partitionResult(asked)).offset();
+        // The broker also finds aborted records and the markers of transactions.
+        return found < 0 || found >= limit
+            ? limit
+            : find(asked, found, limit, millis)
+                .orElseThrow(() -> new KafkaException("reading " + asked + " takes too long"));
       }
     };
   }
@@ -155,23 +168,29 @@ public class Broker implements AutoCloseable {
     return offsets;
   }
 
-  /** Reads until the first record. An open transaction blocks the read, and counts as a record. */
-  private synchronized boolean read(TopicPartition partition, long from, long to) {
+  /**
+   * Returns the offset of the first record in a range that is later than a time, or else the
+   * range's end; empty if the read has made no progress for some time.
+   */
+  private synchronized OptionalLong find(
+      TopicPartition partition, long from, long to, long afterMillis) {
     KafkaConsumer<byte[], byte[]> reader = consumer();
     reader.assign(List.of(partition));
     reader.seek(partition, from);
     long deadline = System.nanoTime() + READ_WAIT.toNanos();
     try {
       while (System.nanoTime() - deadline < 0) {
-        ConsumerRecords<byte[], byte[]> records = reader.poll(POLL);
-        if (!records.isEmpty()) {
-          return records.iterator().next().offset() < to;
+        for (ConsumerRecord<byte[], byte[]> record : reader.poll(POLL)) {
+          if (record.timestamp() > afterMillis) {
+            return OptionalLong.of(Math.min(record.offset(), to));
+          }
+          deadline = System.nanoTime() + READ_WAIT.toNanos();
         }
         if (reader.position(partition, TIMEOUT) >= to) {
-          return false;
+          return OptionalLong.of(to);
         }
       }
-      return true;
+      return OptionalLong.empty();
     } finally {
       reader.assign(List.of());
     }

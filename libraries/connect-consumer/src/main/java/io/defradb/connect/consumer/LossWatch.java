@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a topic has lost records that an example has not read: by retention, by the
- * expiry of tombstones, or because it was created again. Its methods then throw an {@link
- * IllegalStateException} that names the remedy. They wait for the broker. For one thread.
+ * expiry of tombstones, or because it was truncated or created again. Its methods then throw an
+ * {@link IllegalStateException} that names the remedy. They wait for the broker. For one thread.
  */
 public final class LossWatch {
   /** The way past records that are lost or cannot be read. */
@@ -61,7 +61,8 @@ public final class LossWatch {
    *
    * @param topicId the broker's ID of the topic, null = not known
    * @param offsets the next offset of each partition
-   * @param readMillis for each partition, a time before which no unread tombstone was written
+   * @param readMillis for each partition, a time before which no unread tombstone was written, and
+   *     after which no record that was read
    */
   public record Progress(
       @Nullable String topicId, Map<Integer, Long> offsets, Map<Integer, Long> readMillis) {}
@@ -75,8 +76,17 @@ public final class LossWatch {
     this.clock = clock;
   }
 
-  /** Continues after a start. Returns false if the stored offsets belong to an earlier topic. */
+  /** Continues after a start. Returns false if the topic uses the stored offsets again. */
   public boolean resume(Progress stored) {
+    return resume(stored, stored.offsets());
+  }
+
+  /**
+   * Continues after a start, if the stored times may be older than the stored offsets.
+   *
+   * @param datedOffsets the offsets up to which the stored times cover all records
+   */
+  public boolean resume(Progress stored, Map<Integer, Long> datedOffsets) {
     topicId = Broker.retried(log::id);
     Map<Integer, Long> ends =
         Broker.retried(
@@ -94,7 +104,14 @@ public final class LossWatch {
     isKnown = stored.topicId() != null;
     offsets.putAll(stored.offsets());
     readMillis.putAll(stored.readMillis());
-    return true;
+    Map<Integer, Long> truncations =
+        Broker.retried(() -> log.findTruncations(datedOffsets, readMillis));
+    if (!truncations.isEmpty()) {
+      report(TopicLog.describeTruncations(topic, truncations));
+      offsets.putAll(truncations);
+      trimmed.addAll(truncations.keySet());
+    }
+    return truncations.isEmpty();
   }
 
   /** Begins partitions, and returns the offset at which to read each of them. */
@@ -135,7 +152,7 @@ public final class LossWatch {
     advance(partition, offset);
     offsets.merge(partition, offset + 1, Math::max);
     long now = clock.millis();
-    readMillis.merge(partition, Math.min(millis, now), Math::max);
+    readMillis.merge(partition, millis, Math::max);
     if (unread.remove(partition)) {
       compaction.checkFirstRecord(now - millis);
     }
@@ -159,7 +176,7 @@ public final class LossWatch {
     Optional<String> loss = compaction.findLoss(partition, offset - next, read, now);
     if (loss.isPresent()) {
       report(loss.get());
-      readMillis.put(partition, now);
+      readMillis.merge(partition, now, Math::max);
     }
     gaps.putIfAbsent(partition, next);
     offsets.put(partition, offset);
@@ -236,7 +253,7 @@ public final class LossWatch {
     Map<Integer, Long> ends = log.ends();
     for (int partition : List.copyOf(offsets.keySet())) {
       long end = ends.getOrDefault(partition, 0L);
-      if (log.isRead(Map.of(partition, end), this::next)) {
+      if (end >= next(partition) && log.isRead(Map.of(partition, end), this::next)) {
         advance(partition, end);
         if (now - readMillis.getOrDefault(partition, 0L) > compaction.idlePeriod().toMillis()) {
           readMillis.put(partition, now);

@@ -43,6 +43,18 @@ class LossWatchTest {
   }
 
   @Test
+  void givenABrokerThatHasUsedReadOffsetsAgain_whenResumed_thenItStopsOrReadsTheNewRecords() {
+    log.timestamps.putAll(Map.of(2L, HOUR, 3L, HOUR + 1));
+    assertThatThrownBy(() -> watch(false).resume(STORED))
+        .hasMessageContainingAll("uses their offsets again", "--accept-loss");
+    assertThat(watch(false).resume(STORED, Map.of(0, 3L))).as("a file after its state").isTrue();
+
+    LossWatch accepting = watch(true);
+    assertThat(accepting.resume(STORED)).isFalse();
+    assertThat(accepting.open(List.of(0))).isEqualTo(Map.of(0, 3L));
+  }
+
+  @Test
   void givenOneExpiredRecordOrATrimmedNewPartition_whenOpened_thenItStops() {
     log.beginnings.putAll(Map.of(0, 6L, 1, 3L));
     LossWatch watch = watch(false);

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Lake implements Feature {
   static final String NAME = "lake";
   private static final int POLLS_MAX = 100;
+  private static final int CATCH_UP_TURNS = 15;
   private static final Duration BACKOFF = Duration.ofSeconds(1);
 
   final World world;
@@ -220,6 +221,18 @@ public final class Lake implements Feature {
       sink.stop();
       remedies.afterSinkFailure(failure);
     }
+  }
+
+  /** Lets a running sink work, and returns whether its tables then have all records. */
+  boolean catchUpSink() {
+    for (int turn = 0; turn < CATCH_UP_TURNS && sinkOutages == 0; turn++) {
+      runSink();
+      machine.spend(BACKOFF);
+      if (sink.isCaughtUp()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void killSource(Duration outage) {

@@ -93,6 +93,9 @@ final class Remedies {
     } else if (message.contains("it was created again")) {
       requireTrue(table.topic.wasCreatedAgain(), message);
       acceptLoss(failure);
+    } else if (message.contains("has lost the last records")) {
+      requireTrue(table.topic.wasTruncated(), message);
+      acceptLoss(failure);
     } else if (message.contains("may have expired unread")) {
       requireTrue(table.wasCompacted, message);
       acceptLoss(failure);

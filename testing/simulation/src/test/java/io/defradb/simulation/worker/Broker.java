@@ -108,6 +108,7 @@ public final class Broker {
         (key, which) -> {
           var partition = (TopicPartition) key;
           long end = topic(partition.topic()).end(partition.partition());
+          // A search by time gets the first offset, from which its caller reads the records.
           long offset = which instanceof OffsetSpec.LatestSpec ? end : 0;
           found.put(
               partition,

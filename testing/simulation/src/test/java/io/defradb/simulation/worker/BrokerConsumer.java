@@ -2,10 +2,12 @@ package io.defradb.simulation.worker;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.MockConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.serialization.Deserializer;
 
 /** Replaces the {@code KafkaConsumer} with which the Iceberg connector looks for unread records. */
@@ -26,7 +28,19 @@ public final class BrokerConsumer extends MockConsumer<byte[], byte[]> {
         .findFirst()
         .ifPresentOrElse(
             next ->
-                addRecord(new ConsumerRecord<>(topic.name, number, next.kafkaOffset(), null, null)),
+                addRecord(
+                    new ConsumerRecord<>(
+                        topic.name,
+                        number,
+                        next.kafkaOffset(),
+                        next.timestamp(),
+                        next.timestampType(),
+                        0,
+                        0,
+                        null,
+                        null,
+                        new RecordHeaders(),
+                        Optional.empty())),
             () -> seek(partition, topic.end(number)));
     return super.poll(timeout);
   }

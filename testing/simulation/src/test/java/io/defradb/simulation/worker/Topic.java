@@ -27,6 +27,7 @@ public final class Topic {
   private final InstantSource clock;
   private final List<Partition> partitions = new ArrayList<>();
   private boolean isCompacted;
+  private boolean wasTruncated;
   private int generation = 1;
 
   private static final class Partition {
@@ -58,6 +59,21 @@ public final class Topic {
     partitions.replaceAll(any -> new Partition());
   }
 
+  /** Loses the last records of a partition, as a broker can. Returns false if it has none. */
+  public boolean truncate(int partition, int count) {
+    Partition log = partitions.get(partition);
+    boolean hasRecords = !log.records.isEmpty();
+    for (int i = 0; i < count && !log.records.isEmpty(); i++) {
+      log.end = log.records.pollLastEntry().getKey();
+    }
+    wasTruncated |= hasRecords;
+    return hasRecords;
+  }
+
+  public boolean wasTruncated() {
+    return wasTruncated;
+  }
+
   public boolean wasCreatedAgain() {
     return generation > 1;
   }
@@ -70,7 +86,7 @@ public final class Topic {
     isCompacted = true;
   }
 
-  boolean isCompacted() {
+  public boolean isCompacted() {
     return isCompacted;
   }
 
