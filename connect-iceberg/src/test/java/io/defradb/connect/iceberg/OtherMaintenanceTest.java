@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.apache.iceberg.DataFiles;
+import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.junit.jupiter.api.BeforeEach;
@@ -103,5 +105,21 @@ class OtherMaintenanceTest extends LakeFixture {
     Path statistics = engine.analyze();
     engine.removeOrphans();
     return statistics;
+  }
+
+  @Test
+  void givenADataFileInAnotherFormat_whenTheTaskCommits_thenItNamesTheFileAndTheRemedy() {
+    topic.put("a", "Ann", 1);
+    lake.write(topic);
+    var file =
+        DataFiles.builder(PartitionSpec.unpartitioned())
+            .withPath("rows.orc")
+            .withFileSizeInBytes(1)
+            .withRecordCount(1);
+    lake.table().newAppend().appendFile(file.build()).commit();
+    topic.put("a", "Ann", 2);
+
+    assertThatThrownBy(() -> lake.write(topic))
+        .hasMessageContainingAll("ORC file rows.orc", "write.format.default=parquet");
   }
 }

@@ -236,7 +236,7 @@ final class CollectionMonitor {
     }
     if (view.hasChangedFields()) {
       LOG.warn(
-          "The field lists or masks of {} have changed. Unchanged documents keep their former fields in the topic, until the signal execute-snapshot sends them again",
+          "The field lists or masks of {}, or its skipped operations or origins, have changed. Copies keep the former fields and lack the skipped changes, until you reset the offsets",
           partition);
     }
     return view.withFieldsOf(current);

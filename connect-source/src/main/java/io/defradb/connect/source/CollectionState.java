@@ -112,7 +112,11 @@ record CollectionState(
     return View.of(
         filter.matchingOf(collection) + sorted(filter.docIds()) + sorted(filter.docIdsExcluded()),
         reader,
-        sorted(filter.fieldsIncluded()) + sorted(filter.fieldsExcluded()) + sorted(masks));
+        sorted(filter.fieldsIncluded())
+            + sorted(filter.fieldsExcluded())
+            + sorted(masks)
+            + sorted(filter.skippedOps())
+            + sorted(filter.origins()));
   }
 
   private static String sorted(Collection<String> texts) {

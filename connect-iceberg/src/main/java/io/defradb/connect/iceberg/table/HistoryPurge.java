@@ -68,8 +68,9 @@ final class HistoryPurge {
       remaining.forEach(file -> LOG.error("The file {} may have erased values", file));
       throw clean.unusable(
           ("has %d unused files of other programs or in former folders that may have erased values."
-                  + " The worker's log lists all, beginning with %s. When no program is about to commit them, delete"
-                  + " them and restart the task. %s")
+                  + " The worker's log lists all, beginning with %s. Check that no program is about to"
+                  + " commit them, and that no renamed or copied table uses them. Then delete them and"
+                  + " restart the task. %s")
               .formatted(
                   remaining.size(),
                   remaining.subList(0, Math.min(remaining.size(), FILES_IN_MESSAGE_MAX)),

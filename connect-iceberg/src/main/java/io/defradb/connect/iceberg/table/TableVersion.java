@@ -11,7 +11,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.iceberg.BaseTable;
+import org.apache.iceberg.ContentFile;
 import org.apache.iceberg.DeleteFile;
+import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.FileScanTask;
 import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.ManifestFile;
@@ -39,7 +41,11 @@ final class TableVersion {
     operations = new PinnedOperations(((HasTableOperations) live).operations(), live.name());
     table = new BaseTable(operations, live.name(), report -> {});
     if (metadata().formatVersion() != 2) {
-      throw unusable("has the format version " + metadata().formatVersion() + ", but needs 2");
+      throw unusable(
+          "has the format version "
+              + metadata().formatVersion()
+              + ", but needs 2. Name a new table in iceberg.tables, and delete the source's offsets."
+              + " Keep this table if the node has evicted documents");
     }
     CatalogLimits.requireSupport(table);
     positioned = PositionSearch.run(table, metadata());
@@ -84,9 +90,22 @@ final class TableVersion {
       try (CloseableIterable<FileScanTask> tasks = scan.planFiles()) {
         tasks.forEach(task -> planned.put(task.file().location(), task));
       }
+      for (FileScanTask task : planned.values()) {
+        requireParquet(task.file());
+        task.deletes().forEach(this::requireParquet);
+      }
       files = planned;
     }
     return files;
+  }
+
+  private void requireParquet(ContentFile<?> file) {
+    if (file.format() != FileFormat.PARQUET) {
+      throw unusable(
+          ("has the %s file %s, but needs Parquet. Set write.format.default=parquet, rewrite all"
+                  + " data files with the program that made it, and restart the task")
+              .formatted(file.format(), file.location()));
+    }
   }
 
   /** Returns the delete files that apply to no data file once {@code removed} are gone. */
