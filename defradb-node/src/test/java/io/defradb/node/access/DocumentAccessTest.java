@@ -53,13 +53,14 @@ class DocumentAccessTest {
   private final Person ann = Person.make(KeyType.SECP256K1);
   private final Person bob = Person.make(KeyType.ED25519);
   private DefraNode node;
+  private String policy;
   private String docId;
 
   @BeforeEach
   void start() throws Exception {
     node = DefraNode.start(config("local"));
     String answer = ann.sendRequest(node, "POST", "/api/v0/acp/document/policy", POLICY).body();
-    String policy = JSON.readTree(answer).get("PolicyID").asText();
+    policy = JSON.readTree(answer).get("PolicyID").asText();
     assertThat(Person.NOBODY.sendRequest(node, "POST", "/api/v0/schema", sdl(policy)).statusCode())
         .isEqualTo(200);
     String created =
@@ -217,6 +218,23 @@ class DocumentAccessTest {
     JsonNode found = JSON.readTree(bob.sendRequest(node, "POST", path, body).body());
     assertThat(found.at("/documents/0/state").asText()).isEqualTo("absent");
     assertThat(found.at("/documents/0")).isEqualTo(found.at("/documents/1"));
+  }
+
+  @Test
+  void givenAnErasedDocument_whenLookedUp_thenAFormerReaderLearnsOfTheErasure() throws Exception {
+    ann.sendRequest(
+        node, "POST", "/api/v0/schema", sdl(policy).replace("Book @branchable", "Note"));
+    String created = ann.graphql(node, "mutation{create_Note(input:{title:'secret'}){_docID}}");
+    docId = JSON.readTree(created).findPath("_docID").asText();
+    String reader = wanted("reader", bob.did()).replace("\"Book\"", "\"Note\"");
+    ann.sendRequest(node, "POST", "/api/v0/acp/document/relationship", reader);
+    ann.sendRequest(node, "DELETE", "/api/v0/acp/document/relationship", reader);
+    String body = "{\"collection\":\"Note\",\"docIDs\":[\"" + docId + "\"]}";
+    ann.sendRequest(node, "POST", "/api/v0/erasure/orders", body);
+
+    String path = "/api/v0/changes/lookup";
+    assertThat(bob.sendRequest(node, "POST", path, body).body()).contains("erased");
+    assertThat(Person.NOBODY.sendRequest(node, "POST", path, body).body()).contains("absent");
   }
 
   /** The event contains the document's last values. */

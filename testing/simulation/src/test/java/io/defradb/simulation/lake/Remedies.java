@@ -1,6 +1,5 @@
 package io.defradb.simulation.lake;
 
-import io.defradb.simulation.worker.Broker;
 import io.defradb.simulation.world.Dice;
 import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Violation;
@@ -137,14 +136,13 @@ final class Remedies {
 
   private void resolveMisfit(TableJudge table, Matcher misfit, String message) {
     SinkRecord record =
-        lake.sink.delivered(misfit.group(1), Long.parseLong(misfit.group(2))).orElseThrow();
+        lake.sink
+            .delivered(misfit.group(1), Long.parseLong(misfit.group(2)), misfit.group(3))
+            .orElseThrow(() -> new Violation("a task stops with a false message", message));
     boolean isMasked =
         TableJudge.MASKED.equals(((Struct) record.value()).getStruct("after").get(Stock.LABEL));
-    requireTrue(
-        incidents.wasMaskChanged
-            && Broker.docId(record).equals(misfit.group(3))
-            && !table.labelForms().contains(isMasked),
-        message);
+    requireTrue(incidents.wasMaskChanged && !table.labelForms().contains(isMasked), message);
+
     Table stored = lake.warehouse.table(table.collection).orElse(null);
     if (stored != null && isMasked == sourceSettings.containsKey(Masks.SETTING)) {
       lake.world.trace.remark("the operator drops the column");

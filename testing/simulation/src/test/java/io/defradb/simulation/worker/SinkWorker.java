@@ -97,15 +97,18 @@ public final class SinkWorker implements SinkTaskContext {
     for (SinkRecord record :
         topic.recordsFrom(partition.partition(), next).stream().limit(count).toList()) {
       delivery.add(record);
-      delivered.put(partition + "@" + record.kafkaOffset(), record);
+      delivered.put(partition + "@" + record.kafkaOffset() + Broker.docId(record), record);
       next = record.kafkaOffset() + 1;
     }
     return next;
   }
 
-  /** Returns the last record that was delivered at an offset of a partition such as {@code a-0}. */
-  public Optional<SinkRecord> delivered(String partition, long offset) {
-    return Optional.ofNullable(delivered.get(partition + "@" + offset));
+  /**
+   * Returns the last record of a document that was delivered at an offset of a partition such as
+   * {@code a-0}.
+   */
+  public Optional<SinkRecord> delivered(String partition, long offset, String docId) {
+    return Optional.ofNullable(delivered.get(partition + "@" + offset + docId));
   }
 
   /** Returns whether the task has all records, and has had the time to act on them. */
