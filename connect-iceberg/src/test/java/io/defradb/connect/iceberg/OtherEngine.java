@@ -100,7 +100,9 @@ final class OtherEngine {
       }
     }
     for (Path file : lake.files("")) {
-      if (!used.contains(file.toString())) {
+      // Trino 434 ignores statistics, but searches only two folders.
+      boolean isList = file.toString().matches(".*/(data|metadata)/_(erased|deleted)/.*");
+      if (!used.contains(file.toString()) || isList) {
         Files.delete(file);
       }
     }

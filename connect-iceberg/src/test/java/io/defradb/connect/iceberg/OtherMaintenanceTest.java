@@ -122,4 +122,20 @@ class OtherMaintenanceTest extends LakeFixture {
     assertThatThrownBy(() -> lake.write(topic))
         .hasMessageContainingAll("ORC file rows.orc", "write.format.default=parquet");
   }
+
+  @Test
+  void givenAnIdleTable_whenAnotherProgramChangesRows_thenTheTaskMarksThatItHasWarned()
+      throws Exception {
+    lake.table().rewriteManifests().clusterBy(file -> "all").commit();
+    lake.write(topic);
+    assertThat(lake.table().currentSnapshot().summary()).doesNotContainKey("defradb.position");
+
+    lake.table()
+        .newAppend()
+        .appendFile(engine.write(lake.rows(TestLake.USERS).subList(0, 1)))
+        .commit();
+    lake.write(topic);
+
+    assertThat(lake.table().currentSnapshot().summary()).containsKey("defradb.position");
+  }
 }

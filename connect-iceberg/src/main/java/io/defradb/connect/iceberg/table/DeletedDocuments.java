@@ -50,7 +50,7 @@ final class DeletedDocuments {
     long count = deletes.size();
     long seq = 0;
     var parquet = new ParquetFiles(version);
-    String location = version.newDataLocation("_deleted/", ".parquet");
+    String location = version.newListLocation("_deleted");
     try (FileAppender<Record> file = parquet.newList(location, COLUMNS)) {
       for (Position.Deleted earlier : absorbed) {
         try (CloseableIterable<Record> rows = parquet.list(earlier.location(), COLUMNS)) {

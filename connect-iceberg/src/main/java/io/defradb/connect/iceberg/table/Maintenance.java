@@ -37,6 +37,10 @@ final class Maintenance {
     if (version.table().currentSnapshot() == null) {
       return false;
     }
+    if (version.hasForeignChanges()) {
+      commits.update(position -> position); // The commit warns, also of an idle table.
+      return true;
+    }
     if (version.isPositionExpired() || (version.lacksPositionCopy() && !wasPositionCopied)) {
       commits.update(position -> position);
       wasPositionCopied = true;

@@ -144,7 +144,7 @@ final class ParquetFiles {
 
   /** Writes the list of all erased documents. */
   Position.Erased writeErased(Set<String> added) throws IOException {
-    String location = version.newDataLocation("_erased/", ".parquet");
+    String location = version.newListLocation("_erased");
     Schema schema = Columns.OWN.select(Columns.DOC_ID);
     GenericRecord row = GenericRecord.create(schema);
     Position.Erased earlier = version.position().erased();
@@ -179,7 +179,7 @@ final class ParquetFiles {
   }
 
   private EncryptedOutputFile newFile(String suffix) {
-    String location = version.newDataLocation("", suffix);
+    String location = version.newDataLocation(suffix);
     return table.encryption().encrypt(table.io().newOutputFile(location));
   }
 

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.UUID;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.ContentFile;
+import org.apache.iceberg.DataOperations;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileFormat;
 import org.apache.iceberg.FileScanTask;
@@ -24,12 +25,19 @@ import org.apache.iceberg.SnapshotSummary;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.TableScan;
 import org.apache.iceberg.io.CloseableIterable;
+import org.apache.iceberg.util.LocationUtil;
+import org.apache.iceberg.util.SnapshotUtil;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One version of a table, on which one commit is planned. Not thread-safe. */
 final class TableVersion {
+  private static final Logger LOG = LoggerFactory.getLogger(TableVersion.class);
+
   private final PinnedOperations operations;
   private final Table table;
   private final Position position;
@@ -141,11 +149,22 @@ final class TableVersion {
     return operations.isMarked(fileName);
   }
 
-  /** Returns a new location among the data files. {@code folder} is empty, or ends with a slash. */
-  String newDataLocation(String folder, String suffix) {
-    return table
-        .locationProvider()
-        .newDataLocation(folder + operations.marked(UUID.randomUUID() + suffix));
+  String newDataLocation(String suffix) {
+    return table.locationProvider().newDataLocation(operations.marked(UUID.randomUUID() + suffix));
+  }
+
+  /**
+   * Returns a new location for a list of documents. It is outside the folders {@code data} and
+   * {@code metadata}, in which older versions of Trino delete even registered statistics as
+   * orphans.
+   */
+  String newListLocation(String folder) {
+    String root = metadata().property(TableProperties.WRITE_DATA_LOCATION, table.location());
+    return String.join(
+        "/",
+        LocationUtil.stripTrailingSlash(root),
+        folder,
+        operations.marked(UUID.randomUUID() + ".parquet"));
   }
 
   String newManifestLocation() {
@@ -158,8 +177,28 @@ final class TableVersion {
    * @throws ConflictException if this version is no longer the latest
    */
   void commit(SnapshotUpdate<?> update, Position next) {
+    boolean hasForeignChanges = hasForeignChanges();
     update.set(Position.PROPERTY, next.toJson());
     update.commit();
+    if (hasForeignChanges) {
+      LOG.warn(
+          "Another program has added, changed or deleted rows of the table {}. Run defradb-compare"
+              + " --repair, because the task does not correct them",
+          table.name());
+    }
+  }
+
+  /** Returns whether a commit after the position has done more than to rewrite files. */
+  boolean hasForeignChanges() {
+    for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+      if (snapshot.summary().containsKey(Position.PROPERTY)) {
+        return false;
+      }
+      if (!DataOperations.REPLACE.equals(snapshot.operation())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   UnusableTableException unusable(String problem) {
