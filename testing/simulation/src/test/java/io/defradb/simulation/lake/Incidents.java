@@ -20,6 +20,9 @@ final class Incidents {
   /** The collections in which the operator has confirmed a sweep. */
   final Set<String> confirmedSweeps = new HashSet<>();
 
+  /** The feeds that were copied back under a running source, which then derives another ID. */
+  final Set<String> copiedFeeds = new HashSet<>();
+
   boolean keepsFormerFeeds;
   boolean keepsUnsweptRows;
 

@@ -166,6 +166,7 @@ public final class Lake implements Feature {
     if (source.isStreaming(copy.node.feed().id())
         && source.settings.get("snapshot.mode").equals("when_needed")) {
       world.trace.remark("the source meets the copied files of %s", copy);
+      incidents.copiedFeeds.add(copy.node.feed().id());
 
       machine.spend(BACKOFF);
       runSource(() -> source.turn(POLLS_MAX));

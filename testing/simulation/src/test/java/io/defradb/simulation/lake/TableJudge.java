@@ -273,7 +273,8 @@ final class TableJudge {
     if (view.stored().contains(docId)) { // Another node may not know that the source could read it.
       return !isFiltered && incidents.hasNodeChanged();
     }
-    boolean isOfThisFeed = row.feed().equals(hub.node.feed().id());
+    boolean isOfThisFeed =
+        row.feed().equals(hub.node.feed().id()) && !incidents.copiedFeeds.contains(row.feed());
     return !canBeComplete()
         || incidents.keepsUnsweptRows
         || (incidents.keepsFormerFeeds && !isOfThisFeed);
