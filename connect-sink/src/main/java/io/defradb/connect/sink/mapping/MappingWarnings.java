@@ -69,6 +69,15 @@ final class MappingWarnings {
         settings.isDeleteEnabled() ? "a delete keeps their history" : "delete.enabled is false");
   }
 
+  /** Warns that the documents which a complete snapshot lacks stay in the target node. */
+  void unswept(String topic, String snapshot) {
+    once(
+        "The source of {} has repeated its snapshot ({}). If it has lost documents by a truncation, a"
+            + " drop or a restore, their copies stay at the target node: delete them there",
+        topic,
+        snapshot);
+  }
+
   /** Warns that records return to the collection whose events they are derived from. */
   void derived(String topic, String collection) {
     once(

@@ -91,6 +91,10 @@ public final class RecordMapper {
   }
 
   private Optional<Operation> operation(SinkRecord record) {
+    String snapshot = record.value() == null ? SourceHeaders.completeSnapshot(record) : null;
+    if (snapshot != null) {
+      warnings.unswept(record.originalTopic(), snapshot);
+    }
     if (SourceHeaders.isSnapshotMarker(record) || ownRecords.isOwnByHeader(record)) {
       return Optional.empty();
     }

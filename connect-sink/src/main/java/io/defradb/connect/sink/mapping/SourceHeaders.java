@@ -28,6 +28,15 @@ final class SourceHeaders {
     return has(record, "defradb.snapshot.begin") || has(record, "defradb.snapshot.end");
   }
 
+  /**
+   * Returns the header of a marker that ends a complete snapshot; {@code null} for any other
+   * record.
+   */
+  static @Nullable String completeSnapshot(SinkRecord record) {
+    String end = text(record, "defradb.snapshot.end");
+    return end == null || !end.contains("complete=true") ? null : end;
+  }
+
   /** Returns the fields whose new values the event omits, by the record's names. */
   static List<String> claims(SinkRecord record) {
     String listed = text(record, "defradb.claim");
