@@ -212,7 +212,7 @@ final class CollectionMonitor {
     Lineage lineage =
         at.lineage().evicting(state.evicts()).with(current).with(adoptView(partition, at));
     warnOfRemovals(partition, at);
-    if (sent.isKnown() && !sent.values().equals(current.values()) && state.exists()) {
+    if (sent.lacksValuesOf(current) && state.exists()) {
       if (takesSnapshots(partition)) {
         streams.readAgain(partition);
       } else if (settings.format() != OutputFormat.COMMIT) {

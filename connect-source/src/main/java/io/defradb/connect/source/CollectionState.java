@@ -71,7 +71,11 @@ record CollectionState(
         json.path("hidesFields").asBoolean(),
         removals.isEmpty()
             ? Revision.UNKNOWN
-            : new Revision(removals, json.path("versionSwitches").asText()),
+            : new Revision(
+                removals,
+                json.path("versionSwitches").asText(),
+                json.path("fields").asInt(),
+                false),
         view(settings, collection, json.path("reader").asText()),
         partitions(isFiltered ? own : all, settings, collection),
         !others.isEmpty(),

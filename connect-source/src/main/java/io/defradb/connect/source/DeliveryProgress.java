@@ -2,6 +2,7 @@ package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.source.offset.Revision;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.ValueLosses;
@@ -121,7 +122,7 @@ final class DeliveryProgress {
       if (lacksHiddenValues(feed.stateOf(partition), at)) {
         return range.put(
             "obstacle",
-            "lacks values that an earlier version of the collection hides, or has not sent them again yet");
+            "lacks values that an earlier version of the collection hides, here or at its former hub, or has not sent them again yet");
       }
       after = Math.max(after, at.completeAfter());
       through = Math.min(through, at.seq());
@@ -130,10 +131,12 @@ final class DeliveryProgress {
   }
 
   private static boolean lacksHiddenValues(CollectionState state, SourceOffset.Streaming at) {
-    String switches = state.revision().values();
-    boolean hasSwitched = state.revision().isKnown() && !switches.equals("0");
+    Revision current = state.revision();
+    Revision sent = at.lineage().revision();
+    boolean hasSwitched = current.isKnown() && !current.values().equals("0");
+    boolean isSendingAgain = at.again() != null && (hasSwitched || at.lineage().isTranslated());
     return state.hidesFields()
-        || (hasSwitched
-            && (at.again() != null || !switches.equals(at.lineage().revision().values())));
+        || isSendingAgain
+        || (sent.isKnown() ? sent.lacksValuesOf(current) : hasSwitched);
   }
 }

@@ -120,7 +120,7 @@ public record Lineage(
   Lineage translated() {
     long after = completeAfter == 0 ? 0 : SourceOffset.INCOMPLETE;
     return new Lineage(
-        supersedes, true, after, isSealed, derivedFeeds, hasEvicted, Revision.UNKNOWN, view);
+        supersedes, true, after, isSealed, derivedFeeds, hasEvicted, revision.atOtherHub(), view);
   }
 
   /** Returns the lineage of a partition that has documents of both partitions. */

@@ -2,20 +2,43 @@ package io.defradb.connect.source.offset;
 
 /**
  * The node's marks of the changes of a collection that have no entries in the feed. If they differ
- * from those in an offset, the topic is out of date. They are only compared for equality.
+ * from those in an offset, the topic is out of date.
  *
  * @param removals changes with each truncation and each drop
  * @param values changes when another active version shows other values
+ * @param fields the number of fields of the active version; 0 = unknown
+ * @param isOfOtherHub whether the source has left the node of these marks
  */
-public record Revision(String removals, String values) {
-  /**
-   * The revision of an inactive collection, of a node that does not report it, or of an offset from
-   * another hub.
-   */
+public record Revision(String removals, String values, int fields, boolean isOfOtherHub) {
+  /** The revision of an inactive collection, or of a node that does not report it. */
   public static final Revision UNKNOWN = new Revision("", "");
 
   /** The revision of a topic that has changes which the node has lost. It equals no node's. */
   public static final Revision OUTDATED = new Revision("outdated", "outdated");
+
+  private static final String OTHER_HUB = "other";
+
+  public Revision(String removals, String values) {
+    this(removals, values, 0, false);
+  }
+
+  /** Returns the revision at another hub, which does not share truncations, drops and switches. */
+  Revision atOtherHub() {
+    if (!isKnown()) {
+      return this;
+    }
+    boolean hasOnlyCommits = removals.equals("0.0") && values.equals("0");
+    return hasOnlyCommits ? new Revision(removals, values, fields, fields > 0) : OUTDATED;
+  }
+
+  /**
+   * Returns whether documents may have other values than they were sent with. A hub that lacked a
+   * field has sent its documents without that field.
+   */
+  public boolean lacksValuesOf(Revision current) {
+    return isKnown()
+        && (!values.equals(current.values) || (isOfOtherHub && fields < current.fields));
+  }
 
   public boolean isKnown() {
     return !equals(UNKNOWN);
@@ -26,15 +49,24 @@ public record Revision(String removals, String values) {
     if (!isKnown() || !other.isKnown()) {
       return isKnown() ? this : other;
     }
-    return equals(other) ? this : OUTDATED;
+    return removals.equals(other.removals) && values.equals(other.values)
+        ? new Revision(
+            removals, values, Math.min(fields, other.fields), isOfOtherHub || other.isOfOtherHub)
+        : OUTDATED;
   }
 
   String toText() {
-    return removals + "/" + values;
+    return removals
+        + "/"
+        + values
+        + (fields == 0 ? "" : "/" + fields + (isOfOtherHub ? "/" + OTHER_HUB : ""));
   }
 
   static Revision parse(String text) {
-    int slash = text.indexOf('/');
-    return slash < 0 ? UNKNOWN : new Revision(text.substring(0, slash), text.substring(slash + 1));
+    String[] parts = text.split("/", -1);
+    if (parts.length < 3) {
+      return parts.length < 2 ? UNKNOWN : new Revision(parts[0], parts[1]);
+    }
+    return new Revision(parts[0], parts[1], Integer.parseInt(parts[2]), text.endsWith(OTHER_HUB));
   }
 }

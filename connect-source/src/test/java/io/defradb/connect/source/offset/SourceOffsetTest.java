@@ -104,4 +104,30 @@ class SourceOffsetTest {
         .isEqualTo(SourceOffset.INCOMPLETE);
     assertThat(offset.withCompleteAfter(0).translated("g", seq -> seq).completeAfter()).isZero();
   }
+
+  @Test
+  void givenAHubThatHasTruncated_whenItsOffsetIsTranslated_thenTheTopicCountsAsOutdated() {
+    assertThat(translated(new Revision("0.1", "0"))).isEqualTo(Revision.OUTDATED);
+    assertThat(translated(new Revision("0.0", "0"))).isEqualTo(new Revision("0.0", "0"));
+    assertThat(translated(Revision.UNKNOWN)).isEqualTo(Revision.UNKNOWN);
+  }
+
+  @Test
+  void givenANewField_whenOnlyAnotherHubHadIt_thenTheSentDocumentsLackValues() {
+    var sent = new Revision("0.0", "0", 2, false);
+    var extended = new Revision("0.0", "0", 3, false);
+
+    assertThat(sent.lacksValuesOf(extended)).isFalse();
+    assertThat(Revision.parse(translated(sent).toText()).lacksValuesOf(extended)).isTrue();
+    assertThat(translated(extended).lacksValuesOf(sent)).isFalse();
+  }
+
+  private static Revision translated(Revision revision) {
+    var offset = new SourceOffset.Streaming("f", 9, 0, SnapshotParts.NONE);
+    return offset
+        .with(Lineage.NONE.with(revision))
+        .translated("g", seq -> seq)
+        .lineage()
+        .revision();
+  }
 }

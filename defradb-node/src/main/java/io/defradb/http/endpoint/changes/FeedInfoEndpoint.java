@@ -97,6 +97,7 @@ final class FeedInfoEndpoint implements Endpoint {
     }
     json.name("removals").string(collection.removals());
     json.name("versionSwitches").number(collection.versionSwitches());
+    json.name("fields").number(collection.fields());
     write(json.name("publications"), collection.publications(), connector::equals);
     write(
         json.name("otherPublications"),

@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
  *     and when another collection takes the name; empty while the collection has documents but no
  *     active version
  * @param versionSwitches see {@link VersionSwitches}
+ * @param fields the number of fields of the active version
  */
 public record CollectionInfo(
     String name,
@@ -37,6 +38,7 @@ public record CollectionInfo(
     boolean isProtected,
     String removals,
     long versionSwitches,
+    int fields,
     List<Publication> publications) {
 
   /** Describes the collections with these names, whether or not they exist. */
@@ -107,6 +109,7 @@ public record CollectionInfo(
         isProtected,
         isInactive ? "" : removals,
         switches,
+        active == null ? 0 : active.fields().size(),
         Publications.of(transaction.local(), name));
   }
 

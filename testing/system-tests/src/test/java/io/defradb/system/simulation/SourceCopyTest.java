@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.connect.source.DefraSourceConnector;
+import io.defradb.connect.source.offset.Revision;
+import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Deliveries;
 import io.defradb.engine.DatabaseEngine;
@@ -117,6 +119,35 @@ class SourceCopyTest extends SourceOnNode {
     turnUntil(() -> call("GET", order, "").at("/topics/1/settled").asBoolean());
 
     assertThat(call("GET", order, "").at("/topics/0/detail").asText()).contains("key converter");
+  }
+
+  @Test
+  void givenATypeWithAKey_whenItIsReadFromAGroup_thenTheTaskWarnsOfEqualKeys() {
+    addSchema("type $T @key(fields: [\"n\"]) { n: Int }");
+
+    startSource("defradb.task.group=north");
+
+    awaitWarning("Equal keys in two groups");
+  }
+
+  @Test
+  void givenAFormerHubThatLackedAField_thenNothingIsDeliveredUntilTheDocumentsAreSentAgain()
+      throws InterruptedException {
+    publish("n: Int mail: String", "heartbeat.interval.ms=100", 1);
+    var stored = source.offsets().entrySet().iterator().next();
+    SourceOffset own = SourceOffset.parse(stored.getValue());
+    SourceOffset narrow = own.with(own.lineage().with(new Revision("0.0", "0", 2, false)));
+    source.alterOffsets(
+        Map.of(stored.getKey(), narrow.translated(own.feedId(), seq -> seq).toMap()));
+
+    source.turnWithoutCommit();
+    assertThat(blockingReason()).contains("former hub");
+
+    source.kill();
+    turnUntil(() -> blockingReason().isEmpty());
+    assertThat(source.committed())
+        .filteredOn(it -> it.topic().equals(name + "." + name))
+        .hasSize(2);
   }
 
   @Test
