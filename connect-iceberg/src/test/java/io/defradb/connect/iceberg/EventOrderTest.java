@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.apache.iceberg.StatisticsFile;
+import org.apache.kafka.connect.data.Struct;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -124,6 +125,19 @@ class EventOrderTest extends LakeFixture {
     topic.put("a", "changed", 1);
     lake.write(topic);
     assertThat(lake.users()).containsExactly("a changed 1");
+  }
+
+  @Test
+  void givenTheRepeatedEventOfAGrant_thenItDoesNotWinLikeASnapshot() throws Exception {
+    topic.seq = 100;
+    topic.put("a", "newer", 1);
+    lake.write(topic);
+    topic.seq = 5;
+    ((Struct) topic.read("a", "granted", 5).value()).getStruct("source").put("snapshot", "false");
+
+    lake.write(topic);
+
+    assertThat(lake.users()).containsExactly("a newer 1");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.defradb.lake;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.consumer.EventOperation;
 import io.defradb.connect.consumer.FieldEncodings;
 import io.defradb.connect.consumer.SnapshotMarker;
 import java.io.IOException;
@@ -76,7 +77,7 @@ record Change(ObjectNode row, Columns columns, boolean isErasure) {
             record,
             json,
             source.path("docID").asText(),
-            event.path("op").asText(),
+            EventOperation.of(event.path("op").asText(), source.path("snapshot").asText()),
             source.path("feedId").asText(),
             source.path("seq").asLong());
     row.put("__cid", source.path("cid").asText());

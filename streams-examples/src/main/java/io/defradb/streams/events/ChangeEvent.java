@@ -3,6 +3,7 @@ package io.defradb.streams.events;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.connect.consumer.EventOperation;
 import java.util.Arrays;
 import java.util.List;
 
@@ -78,7 +79,7 @@ public record ChangeEvent(
     }
     return new ChangeEvent(
         source.path("docID").asText(),
-        envelope.path("op").asText(),
+        EventOperation.of(envelope.path("op").asText(), source.path("snapshot").asText()),
         value.path(EventHeadersProcessor.AS_OF).asLong(source.path("seq").asLong()),
         source.path("feedId").asText(),
         envelope.path("ts_ms").asLong(),

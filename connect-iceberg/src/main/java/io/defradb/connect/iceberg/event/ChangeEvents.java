@@ -2,6 +2,7 @@ package io.defradb.connect.iceberg.event;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.connect.consumer.EventOperation;
 import io.defradb.connect.consumer.SnapshotCoverage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -61,7 +62,10 @@ public final class ChangeEvents {
     if (isErasure) {
       return new Change.Erasure(partition, offset, docId);
     }
-    String op = required(record.value(), "op", String.class);
+    String op =
+        EventOperation.of(
+            required(record.value(), "op", String.class),
+            String.valueOf(field(source, "snapshot")));
     return new Change.Write(
         partition,
         offset,
