@@ -156,11 +156,25 @@ final class HubFailover implements AutoCloseable {
         (partition, offset) -> {
           Map<String, List<Mark>> marks = marksByFeed.getOrDefault(offset.feedId(), Map.of());
           List<Mark> history = marks.getOrDefault(partition.collection(), List.of());
-          return marks.isEmpty()
-              ? offset
-              : offset.translated(feed, seq -> Mark.translate(history, seq));
+          if (marks.isEmpty()) {
+            return offset;
+          }
+          warnOfUncompared(partition, offset, history, hub);
+          return offset.translated(feed, seq -> Mark.translate(history, seq));
         });
     return translated;
+  }
+
+  private static void warnOfUncompared(
+      SourcePartition partition, SourceOffset offset, List<Mark> history, Hub hub) {
+    SourceOffset.Seen last = offset instanceof SourceOffset.Streaming at ? at.seen() : null;
+    if (last != null && history.stream().allMatch(mark -> mark.otherSeq() < last.seq())) {
+      LOG.warn(
+          "The topic of {} has changes that the hub {} may lack. If the former hub does not return, run defradb-compare --repair --lost-feeds {}",
+          partition,
+          hub,
+          offset.publishedFeedId());
+    }
   }
 
   /** Returns the clients of the other hubs that respond. */

@@ -52,6 +52,20 @@ record RestoredFeed(String id, Map<String, Long> origins) {
     return offsets;
   }
 
+  /**
+   * Returns an offset that was translated from another hub. If the hubs were last compared before
+   * this hub's backup, the topic may have changes that no hub has any more.
+   */
+  SourceOffset afterSwitch(SourceOffset former, SourceOffset translated) {
+    boolean isCovered = former.lastSeq() <= origins.getOrDefault(former.feedId(), -1L);
+    boolean isSwitched = !former.feedId().equals(id) && translated.feedId().equals(id);
+    return isSwitched
+            && !isCovered
+            && origins.values().stream().anyMatch(end -> translated.lastSeq() <= end)
+        ? translated.with(translated.lineage().with(Revision.OUTDATED))
+        : translated;
+  }
+
   private SourceOffset translate(
       SourcePartition partition, SourceOffset offset, boolean canSnapshot) {
     Long end = origins.get(offset.feedId());

@@ -269,7 +269,10 @@ final class ResumePlanner {
     if (hubs.isFeedReplaced()) {
       throw new DefraException(ErrorCode.UNAVAILABLE, "the hub has restarted while it was chosen");
     }
-    return choice.offsets();
+    Map<SourcePartition, SourceOffset> chosen = new HashMap<>(choice.offsets());
+    chosen.replaceAll(
+        (partition, at) -> feed.restored().afterSwitch(latest.getOrDefault(partition, at), at));
+    return chosen;
   }
 
   private void readFeed(Map<SourcePartition, SourceOffset> stored) throws InterruptedException {

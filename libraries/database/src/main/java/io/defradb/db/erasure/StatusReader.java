@@ -73,7 +73,11 @@ final class StatusReader {
       nodes.add(
           !found.state().isSettled() && isForgotten(node, appliedSeq)
               ? new Node(
-                  node.peerId(), node.name(), State.FORGOTTEN, null, "it may still have a copy")
+                  node.peerId(),
+                  node.name(),
+                  State.FORGOTTEN,
+                  null,
+                  "it may still have a copy, and so may the topics of its source connectors")
               : found);
     }
     List<TopicReceipt> ownTopics = TopicReceipt.of(transaction, order);
