@@ -129,8 +129,9 @@ final class HubFailover implements AutoCloseable {
     if (candidates.size() < hubs.all().size()) {
       throw new DefraException(
           ErrorCode.UNAVAILABLE,
-          "the hub of the offsets does not respond, and no other hub was compared with it. If it is"
-              + " gone, remove it from the settings and take a new snapshot");
+          "no responding hub has the feed of the offsets, and no other hub was compared with it."
+              + " If these hubs are gone, remove them from defradb.url: "
+              + hubs.all().stream().filter(hub -> !candidates.contains(hub)).toList());
     }
     return chosen(candidates.get(0), candidates.get(0).feedId(), offsets);
   }

@@ -267,7 +267,7 @@ final class Judge {
         ? now.decide(Verdict.UNVERIFIABLE, "the node may have evicted or lost it", true)
         : now.decide(
             Verdict.UNVERIFIABLE,
-            "from the feed " + row.feed() + " of another node; see --lost-feeds",
+            "from the feed " + row.feed() + " of another node; if that is gone, see --lost-feeds",
             false);
   }
 
