@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -172,7 +173,7 @@ final class Sweep {
 
   private void requirePermission(
       TableVersion version, SnapshotCoverage snapshot, long count, long covered) {
-    String id = snapshot.sweepId(version.position().topic());
+    String id = snapshot.sweepId(Objects.requireNonNull(version.position().topic()));
     if (!options.sweeps().permits(id, count, covered)) {
       throw version.unusable(
           ("has %d of %d rows that a complete snapshot of its node lacks. No row was removed,"
