@@ -101,6 +101,22 @@ class SweepTest extends LakeFixture {
     assertThat(lake.users()).containsExactly("a Ann 1", "b Bob 1", "d Dan 1", "e Eve 1");
   }
 
+  @Test
+  void givenASweptRow_whenTheSourceRepeatsItsEarlierEvent_thenItStaysRemoved() throws Exception {
+    readRest();
+    var created = topic.put("e", "Eve", 1);
+    created.headers().addBoolean("defradb.partial", true);
+    topic.seq = 10;
+    List.of("a", "b", "c").forEach(docId -> read(docId, "Ann", 1));
+    topic.endSnapshot(COMPLETE);
+    write(0, 1);
+
+    topic.send("e", created.value()).headers().addBoolean("defradb.partial", true);
+    write(0, 1);
+
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Ann 1", "c Ann 1");
+  }
+
   /** The document d belongs to shard 0 of 2. */
   @ParameterizedTest
   @ValueSource(

@@ -58,7 +58,7 @@ final class EventOrder {
           other == null
               ? stored.getOrDefault(write.docId(), List.of())
               : List.of(new State(other.feed(), other.seq()));
-      if (states.stream().noneMatch(state -> isOlder(write, state))) {
+      if (!before.isSwept(write) && states.stream().noneMatch(state -> isOlder(write, state))) {
         latest.put(write.docId(), write);
         isCountedAgain |=
             states.stream().anyMatch(it -> it.feed.equals(write.feed()) && it.seq > write.seq());

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.connect.consumer.SnapshotCoverage;
+import io.defradb.connect.iceberg.event.Change;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param pastFeeds replaced feeds, whose remaining events are ignored
  * @param spans the extent of the latest feeds in the topic
  * @param sweeps the ended snapshots whose missing documents are still to be removed
+ * @param swept the last snapshot of each shard whose sweep is done
  * @param epoch incremented before unused files are deleted; a file is committed only in the epoch
  *     in which it was begun
  * @param deleted the files of the {@link DeletedDocuments}, the oldest first
@@ -51,6 +53,7 @@ record Position(
     Set<String> pastFeeds,
     Map<String, FeedSpan> spans,
     List<SnapshotCoverage> sweeps,
+    List<SnapshotCoverage> swept,
     long epoch,
     List<Deleted> deleted,
     @Nullable Erased erased,
@@ -58,8 +61,8 @@ record Position(
 
   static final Position START =
       new Position(
-          null, null, Map.of(), Map.of(), Map.of(), "", 0, 0, Set.of(), Map.of(), List.of(), 0,
-          List.of(), null, 0);
+          null, null, Map.of(), Map.of(), Map.of(), "", 0, 0, Set.of(), Map.of(), List.of(),
+          List.of(), 0, List.of(), null, 0);
   static final String PROPERTY = "defradb.position";
   private static final int SPANS_MAX = 64;
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -82,6 +85,7 @@ record Position(
     pastFeeds = Set.copyOf(pastFeeds);
     spans = Map.copyOf(spans);
     sweeps = List.copyOf(sweeps);
+    swept = List.copyOf(swept);
     deleted = List.copyOf(deleted);
   }
 
@@ -145,6 +149,21 @@ record Position(
               .toList()
               .forEach(next.spans::remove);
         });
+  }
+
+  Position afterSweep(SnapshotCoverage snapshot) {
+    List<SnapshotCoverage> latest = new ArrayList<>(swept);
+    latest.removeIf(it -> it.shard() == snapshot.shard());
+    latest.add(snapshot);
+    return with(next -> next.swept = latest);
+  }
+
+  /** Returns whether a repeated event is older than a snapshot that has swept its shard. */
+  boolean isSwept(Change.Write write) {
+    return !write.isRead()
+        && swept.stream()
+            .anyMatch(
+                it -> it.lacks(write.feed(), write.seq(), Set.of()) && it.covers(write.docId()));
   }
 
   /** Returns the position at earlier offsets. Ended snapshots may have lost records. */
@@ -234,6 +253,7 @@ record Position(
     Set<String> pastFeeds;
     final Map<String, FeedSpan> spans;
     List<SnapshotCoverage> sweeps;
+    List<SnapshotCoverage> swept;
     long epoch;
     List<Deleted> deleted;
     @Nullable Erased erased;
@@ -251,6 +271,7 @@ record Position(
       pastFeeds = from.pastFeeds;
       spans = new HashMap<>(from.spans);
       sweeps = from.sweeps;
+      swept = from.swept;
       epoch = from.epoch;
       deleted = from.deleted;
       erased = from.erased;
@@ -270,6 +291,7 @@ record Position(
           pastFeeds,
           spans,
           sweeps,
+          swept,
           epoch,
           deleted,
           erased,

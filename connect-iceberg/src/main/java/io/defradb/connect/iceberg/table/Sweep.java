@@ -127,7 +127,7 @@ final class Sweep {
     for (Map.Entry<FileScanTask, BitSet> file : missing.entrySet()) {
       files.delete(file.getKey(), file.getValue(), delta);
     }
-    version.commit(delta, without(version.position(), snapshot));
+    version.commit(delta, without(version.position(), snapshot).afterSweep(snapshot));
     return count;
   }
 

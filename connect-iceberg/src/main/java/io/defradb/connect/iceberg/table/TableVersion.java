@@ -194,7 +194,9 @@ final class TableVersion {
       if (snapshot.summary().containsKey(Position.PROPERTY)) {
         return false;
       }
-      if (!DataOperations.REPLACE.equals(snapshot.operation())) {
+      if (!DataOperations.REPLACE.equals(snapshot.operation())
+          && snapshot.summary().keySet().stream()
+              .anyMatch(key -> key.matches("(added|deleted|removed)-.*"))) {
         return true;
       }
     }

@@ -57,9 +57,9 @@ public final class Compaction {
       return Optional.empty();
     }
     return Optional.of(
-        ("%s-%d was read as of %s, and compaction has removed later records. The topic keeps"
-                + " tombstones for %d ms (delete.retention.ms), so deletes and erasures may have"
-                + " expired unread")
+        ("%s-%d was read as of %s, and compaction or an aborted transaction has left a later gap."
+                + " The topic keeps tombstones for %d ms (delete.retention.ms), so deletes and"
+                + " erasures may have expired unread")
             .formatted(topic, partition, Instant.ofEpochMilli(readMillis), tombstoneMillis));
   }
 

@@ -96,7 +96,9 @@ final class Remedies {
       requireTrue(table.topic.wasTruncated(), message);
       acceptLoss(failure);
     } else if (message.contains("may have expired unread")) {
-      requireTrue(table.wasCompacted, message);
+      requireTrue(
+          table.wasCompacted || (table.topic.isCompacted() && table.topic.hasAbortedRecords()),
+          message);
       acceptLoss(failure);
     } else {
       throw unexpected(failure);

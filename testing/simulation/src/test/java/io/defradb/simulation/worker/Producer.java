@@ -56,7 +56,9 @@ final class Producer {
           .add(header.key(), headers.toConnectHeader(topic.name, header.key(), bytes));
     }
     inTransaction.add(new TopicPartition(topic.name, partition));
-    if (!isAborted) {
+    if (isAborted) {
+      topic.noteAbortedRecord();
+    } else {
       topic.add(received);
     }
     return received;

@@ -28,6 +28,7 @@ public final class Topic {
   private final List<Partition> partitions = new ArrayList<>();
   private boolean isCompacted;
   private boolean wasTruncated;
+  private boolean hasAbortedRecords;
   private int generation = 1;
 
   private static final class Partition {
@@ -68,6 +69,14 @@ public final class Topic {
     }
     wasTruncated |= hasRecords;
     return hasRecords;
+  }
+
+  void noteAbortedRecord() {
+    hasAbortedRecords = true;
+  }
+
+  public boolean hasAbortedRecords() {
+    return hasAbortedRecords;
   }
 
   public boolean wasTruncated() {
