@@ -114,6 +114,14 @@ final class MappingWarnings {
           topic,
           operation.collection());
     }
+    if (change.isOfExistingRow() && !operation.increments().isEmpty()) {
+      once(
+          "Update events in {} add their differences to the crdt.increment.fields of {}. A repeated"
+              + " event counts twice, and a row without its insert lacks its earlier amount: let the"
+              + " source send exactly once, and begin with a snapshot",
+          topic,
+          operation.collection());
+    }
     String table = operation.row().table();
     if (!table.isEmpty() && !settings.isShared()) {
       String first = firstTableByCollection.computeIfAbsent(operation.collection(), name -> table);

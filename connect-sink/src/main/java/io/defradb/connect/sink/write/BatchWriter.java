@@ -223,10 +223,10 @@ final class BatchWriter {
     if (Long.bitCount(count) == 1) { // increasingly rarely
       LOG.warn(
           "The record at offset {} of {} is skipped (number {} of this task): by version.field, it"
-              + " deletes a newer document or is older than its row's delete. If it is not late,"
+              + " is older than its document or than its row's delete. If it is not late,"
               + " check that versions always increase, and that deletes have the whole row."
-              + " After a move to another PostgreSQL cluster, remove version.field, and take a"
-              + " snapshot",
+              + " After a restore of the source or a move to another PostgreSQL cluster, remove"
+              + " version.field, and take a snapshot",
           result.offset(),
           batch.partition(),
           count);

@@ -30,6 +30,7 @@ final class VersionGuard {
   private final IngestCollection collection;
   private final SourceRow row;
   private final long offset;
+  private final boolean hasIncrements;
   private final VersionField field;
 
   /** The change of the row; {@code null} if the node remembers nothing about its versions. */
@@ -50,6 +51,7 @@ final class VersionGuard {
     this.collection = collection;
     this.row = operation.row();
     this.offset = operation.offset();
+    this.hasIncrements = operation.increments() != null;
     this.field = new VersionField(collection, row.limits().version());
     this.change = field.name().isEmpty() ? null : row.limits().change();
     this.keyId = change == null ? "" : NumericKeys.id(collection, key, row.numbers());
@@ -93,7 +95,8 @@ final class VersionGuard {
 
   private boolean admitDelete(Found found, @Nullable BigInteger given) {
     StoredDocument live = found.live();
-    if (live != null && given != null && isGreater(field.of(live), given)) {
+    if (live != null
+        && ((given != null && isGreater(field.of(live), given)) || isOfFormerRow(given))) {
       return false;
     }
     BigInteger last = given == null && live != null ? field.ifReadable(live) : given;
@@ -104,6 +107,14 @@ final class VersionGuard {
       recordDelete(found.docId(), last, live != null);
     }
     return true;
+  }
+
+  /** Returns whether the record belongs to a deleted row whose key a later row has taken. */
+  private boolean isOfFormerRow(@Nullable BigInteger given) {
+    long position = row.keyChange().position();
+    DeletedRow former =
+        change == null || position == 0 ? null : DeletedRow.parse(entries.read(formerRowEntry()));
+    return former != null && position <= former.position() && !isGreater(given, former.version());
   }
 
   private boolean isErased(DocId docId) {
@@ -185,6 +196,12 @@ final class VersionGuard {
   void recordCreate(DocId docId, Map<String, Value> values) {
     if (change != null && !isMarkWithoutVersion(values)) {
       BigInteger version = field.require(values);
+      DeletedRow former = lastDelete();
+      if (former != null
+          && former.position() != 0
+          && former.position() < row.keyChange().position()) {
+        entries.write(formerRowEntry(), former.text());
+      }
       entries.remove(deleteEntry());
       entries.remove(outdatedDeleteEntry());
       recordFields(docId, new FieldVersions(null), values.keySet(), version);
@@ -196,7 +213,8 @@ final class VersionGuard {
 
   /**
    * Removes the values that a record must not write to an existing document. Returns false if the
-   * record would mark a newer document as deleted.
+   * record would mark a newer document as deleted, belongs to a former row of the key, or is an
+   * insert that is left without an effect.
    *
    * @param kept fields that the source has not changed
    */
@@ -214,6 +232,9 @@ final class VersionGuard {
       return true;
     }
     BigInteger given = field.require(values);
+    if (isOfFormerRow(given)) {
+      return false;
+    }
     BigInteger stored = field.of(live);
     DeletedRow mark = stored == null || isGreater(given, stored) ? null : markAt(stored);
     if (mark != null && isNewRow(mark, given, isNewKey)) {
@@ -226,7 +247,7 @@ final class VersionGuard {
         return false;
       }
       limitLateUpdate(live, values, given);
-      return true;
+      return change != Change.INSERT || !values.isEmpty() || hasIncrements;
     }
     if (change != null) {
       recordFields(live.docId(), fieldVersions(live), values.keySet(), given);
@@ -294,6 +315,10 @@ final class VersionGuard {
 
   private String partitionName() {
     return partition.topic() + "-" + partition.partition();
+  }
+
+  private Entry formerRowEntry() {
+    return entries.entry(collection, VersionEntries.DELETE, List.of(keyId, field.name(), "former"));
   }
 
   private Entry deleteEntry() {

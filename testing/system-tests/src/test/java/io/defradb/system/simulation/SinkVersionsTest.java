@@ -193,6 +193,20 @@ class SinkVersionsTest extends SharedNode {
   }
 
   @Test
+  void givenANewRowOfADeletedKey_whenEventsOfTheFormerRowAreLate_thenTheyChangeNothing() {
+    event(KEY, "c", "null", row("old", "x", 1), 10);
+    event(KEY, "d", row("old", "x", 2), "null", 30);
+    event(KEY, "c", "null", row("new", "x", 1), 40);
+    event(KEY, "u", "null", row("old", "x", 2), 20);
+    event(KEY, "d", row("old", "x", 2), "null", 30);
+    tombstone();
+    assertThat(run(VERSIONED)).isEqualTo("[{'a':'new','b':'x','v':1}]");
+
+    event(KEY, "u", "null", row("new", "y", 2), 50);
+    assertThat(run(VERSIONED)).isEqualTo("[{'a':'new','b':'y','v':2}]");
+  }
+
+  @Test
   void givenPlainRecordsAfterATombstone_thenOnlyAGreaterVersionReturnsAndAFirstOneIsRejected() {
     add(KEY, row("x", "x", 3));
     tombstone();
