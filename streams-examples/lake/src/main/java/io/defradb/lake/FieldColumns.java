@@ -106,6 +106,13 @@ final class FieldColumns {
       taken.addAll(typesInFiles.keySet());
       name = furtherColumn(field, encoding, former, taken);
     }
+    if (schema.path("name").asText().endsWith("Decimal")) {
+      LOG.warn(
+          "The column {} of {} has decimals as Kafka Connect encodes them, usually in base64. For"
+              + " readable numbers, use a source without logical.types.enabled",
+          name,
+          collection);
+    }
     all.add(new Column(field, encoding, name));
     return name;
   }

@@ -234,6 +234,9 @@ public final class CompareCommand implements Callable<Integer> {
     var nodes = new Source(config);
     List<String> notes = new ArrayList<>();
     nodes.silentHubs().forEach(hub -> notes.add("The hub " + hub + " does not respond."));
+    if (lake != null) {
+      notes.add("Only the current documents were compared, and not their history.");
+    }
     List<Result> results = new ArrayList<>();
     try (Tables tables = openTables(config)) {
       for (String collection : selectCollections(nodes, tables, notes)) {

@@ -2,6 +2,7 @@ package io.defradb.db.erasure;
 
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
+import io.defradb.db.Catalog;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
@@ -49,6 +50,16 @@ record DocumentChoice(Transaction transaction, CollectionVersion collection, Pri
       warnings.add(
           "the filter cannot find the documents that this node has evicted or truncated: use a"
               + " keeper, or name their DocIDs");
+    }
+    Catalog catalog = transaction.catalog();
+    if (catalog.all().stream()
+        .anyMatch(
+            it ->
+                it.name().equals(collection.name())
+                    && catalog.removedUpTo().containsKey(it.collectionId()))) {
+      warnings.add(
+          "the filter cannot find the documents from before the collection was dropped, which topics"
+              + " and lakes may have: name their DocIDs, with force");
     }
     return preview(found, warnings, peers);
   }

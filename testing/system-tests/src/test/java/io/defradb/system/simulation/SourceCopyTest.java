@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.acp.Principal;
 import io.defradb.connect.source.DefraSourceConnector;
 import io.defradb.connect.source.offset.Revision;
 import io.defradb.connect.source.offset.SourceOffset;
@@ -282,6 +283,8 @@ class SourceCopyTest extends SourceOnNode {
     create(3);
     awaitColumn("n", "3");
     assertThat(copy().ends()).hasSize(1);
+    assertThat(node.engine().erasures().preview(name, "{}", Principal.NODE).warnings())
+        .anyMatch(warning -> warning.contains(isDrop ? "was dropped" : "truncated"));
   }
 
   private static void deactivate(String version) {
