@@ -18,6 +18,9 @@ final class AssignedPartition {
   private final TopicPartition id;
   private Phase phase = new Unopened(OptionalLong.empty());
 
+  /** The offset after the node's position, until the first delivery. */
+  private OptionalLong expected = OptionalLong.empty();
+
   private sealed interface Phase permits Unopened, Unproven, RewindDue, Seeking, Delivering {
     /** Returns the offset that delivery to a possible other node had reached; 0 = none. */
     default long reached() {
@@ -88,6 +91,7 @@ final class AssignedPartition {
    */
   KnownPosition open(KnownPosition known, NodeChange nodeChange) {
     OptionalLong next = phase instanceof Unopened unopened ? unopened.next : OptionalLong.empty();
+    expected = known.isStored() ? OptionalLong.of(known.offset() + 1) : OptionalLong.empty();
     if (known.deliveredFrom().isPresent()) {
       phase = new Seeking(0);
       return known;
@@ -122,8 +126,14 @@ final class AssignedPartition {
     return phase instanceof Unproven && first == 0 ? Verdict.ACCEPT : Verdict.IGNORE;
   }
 
+  /** Returns the number of offsets between the node's position and the first delivery. */
+  long gapBefore(long first) {
+    return Math.max(0, first - expected.orElse(first));
+  }
+
   /** Ends the search for another node, because records were accepted. */
   void accepted() {
+    expected = OptionalLong.empty();
     phase = new Delivering(0);
   }
 

@@ -251,6 +251,7 @@ final class StartedSink implements AutoCloseable {
     }
     Map<AssignedPartition, List<PendingRecord>> delivery = acceptedRecords(records);
     metrics.taken(delivery.values().stream().mapToInt(List::size).sum());
+    delivery.forEach((partition, pending) -> warnOfGap(partition, pending.get(0).offset()));
     delivery.keySet().forEach(AssignedPartition::accepted);
     delivery.forEach(this::queue);
     writers.flush();
@@ -258,6 +259,18 @@ final class StartedSink implements AutoCloseable {
     arrived.forEach(AssignedPartition::arrived);
     resume(arrived);
     applyBackPressure();
+  }
+
+  private static void warnOfGap(AssignedPartition partition, long first) {
+    long gap = partition.gapBefore(first);
+    if (gap > 0) {
+      LOG.warn(
+          "{} continues at offset {} instead of {}. Unless compaction or transactions have left this"
+              + " gap, retention has deleted records that the node lacks: send the current rows again",
+          partition.id(),
+          first,
+          first - gap);
+    }
   }
 
   /** Switches hubs also without new records, because the lost hub may have had the last ones. */

@@ -74,6 +74,18 @@ class AssignedPartitionTest {
     assertThat(orders.decide(0)).isEqualTo(Verdict.REFUSE);
   }
 
+  @Test
+  void givenAStoredPosition_whenTheTopicContinuesAfterIt_thenOnlyTheFirstDeliveryShowsAGap() {
+    orders.open(KnownPosition.stored(TopicIdentity.UNKNOWN, "f", 41, "digest"), NodeChange.FAIL);
+    assertThat(orders.gapBefore(41)).isZero();
+    assertThat(orders.gapBefore(42)).isZero();
+    assertThat(orders.gapBefore(45)).isEqualTo(3);
+
+    orders.accepted();
+
+    assertThat(orders.gapBefore(50)).isZero();
+  }
+
   private void rewindFrom(long offset) {
     orders.beginsAt(offset);
     assertThat(orders.isRewindDue()).isTrue();
