@@ -3,6 +3,7 @@ package io.defradb.connect.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -60,5 +61,22 @@ class CatalogLimitsTest extends LakeFixture {
     topic.put("c", "Cid", 1);
     lake.write(topic);
     assertThat(lake.users()).containsExactly("b Bob 1", "c Cid 1");
+  }
+
+  @Test
+  void givenStorageThatAllowsOnlyDataAndMetadata_thenDeletesAndErasuresAreCommitted()
+      throws Exception {
+    topic.put("a", "Ann", 1);
+    topic.put("b", "Bob", 1);
+    topic.put("c", "Cid", 1);
+    lake.write(topic);
+    Files.createFile(lake.folder.resolve("lake/User/_deleted"));
+    Files.createFile(lake.folder.resolve("lake/User/_erased"));
+    topic.delete("a");
+    topic.erase("b");
+
+    lake.write(topic);
+
+    assertThat(lake.users()).containsExactly("c Cid 1");
   }
 }

@@ -36,10 +36,14 @@ final class DeletedDocuments {
   /** Writes deletes, and returns the files of the next position. */
   static List<Position.Deleted> add(TableVersion version, List<Change.Write> deletes)
       throws IOException {
+    return deletes.isEmpty()
+        ? version.position().deleted()
+        : version.writeList("_deleted", location -> write(version, deletes, location));
+  }
+
+  private static List<Position.Deleted> write(
+      TableVersion version, List<Change.Write> deletes, String location) throws IOException {
     List<Position.Deleted> files = new ArrayList<>(version.position().deleted());
-    if (deletes.isEmpty()) {
-      return files;
-    }
     List<Position.Deleted> absorbed = new ArrayList<>();
     long remaining = deletes.size();
     while (!files.isEmpty() && files.get(files.size() - 1).count() <= 2 * remaining) {
@@ -50,7 +54,7 @@ final class DeletedDocuments {
     long count = deletes.size();
     long seq = 0;
     var parquet = new ParquetFiles(version);
-    String location = version.newListLocation("_deleted");
+
     try (FileAppender<Record> file = parquet.newList(location, COLUMNS)) {
       for (Position.Deleted earlier : absorbed) {
         try (CloseableIterable<Record> rows = parquet.list(earlier.location(), COLUMNS)) {

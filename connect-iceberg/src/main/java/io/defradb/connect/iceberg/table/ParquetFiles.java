@@ -144,7 +144,10 @@ final class ParquetFiles {
 
   /** Writes the list of all erased documents. */
   Position.Erased writeErased(Set<String> added) throws IOException {
-    String location = version.newListLocation("_erased");
+    return version.writeList("_erased", location -> writeErased(added, location));
+  }
+
+  private Position.Erased writeErased(Set<String> added, String location) throws IOException {
     Schema schema = Columns.OWN.select(Columns.DOC_ID);
     GenericRecord row = GenericRecord.create(schema);
     Position.Erased earlier = version.position().erased();

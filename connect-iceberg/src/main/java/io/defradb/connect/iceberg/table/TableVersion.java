@@ -153,18 +153,28 @@ final class TableVersion {
     return table.locationProvider().newDataLocation(operations.marked(UUID.randomUUID() + suffix));
   }
 
+  /** Writes a list of documents to a location. */
+  interface ListWriter<T> {
+    T writeTo(String location) throws IOException;
+  }
+
   /**
-   * Returns a new location for a list of documents. It is outside the folders {@code data} and
-   * {@code metadata}, in which older versions of Trino delete even registered statistics as
-   * orphans.
+   * Writes a list of documents outside the folders {@code data} and {@code metadata}, in which
+   * older versions of Trino delete even registered statistics. Table buckets allow only these two
+   * folders, so a rejected list goes among the data files.
    */
-  String newListLocation(String folder) {
+  <T> T writeList(String folder, ListWriter<T> writer) throws IOException {
     String root = metadata().property(TableProperties.WRITE_DATA_LOCATION, table.location());
-    return String.join(
-        "/",
-        LocationUtil.stripTrailingSlash(root),
-        folder,
-        operations.marked(UUID.randomUUID() + ".parquet"));
+    try {
+      return writer.writeTo(LocationUtil.stripTrailingSlash(root) + "/" + newListName(folder));
+    } catch (IOException | RuntimeException e) {
+      LOG.debug("Writing to the folder {} of the table {} failed", folder, table.name(), e);
+      return writer.writeTo(table.locationProvider().newDataLocation(newListName(folder)));
+    }
+  }
+
+  private String newListName(String folder) {
+    return folder + "/" + operations.marked(UUID.randomUUID() + ".parquet");
   }
 
   String newManifestLocation() {
