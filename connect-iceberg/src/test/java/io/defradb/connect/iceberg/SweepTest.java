@@ -188,6 +188,25 @@ class SweepTest extends LakeFixture {
   }
 
   @Test
+  void givenADeadLetterOfTheLastChange_whenTheIdleNodeRepeatsItsSnapshot_thenItSweeps()
+      throws Exception {
+    Schema text = TestTopic.fields().field("age", Schema.OPTIONAL_STRING_SCHEMA).build();
+    lake.deadLetters = new ArrayList<>();
+    topic
+        .put("b", new Struct(text).put("age", "old"))
+        .headers()
+        .addBoolean("defradb.partial", true);
+    lake.write(topic);
+    read("a", "Ann", 1);
+    readRest();
+    topic.endSnapshot(COMPLETE);
+
+    write(0, 1);
+
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Bob 1", "c Cid 1");
+  }
+
+  @Test
   void givenRowsOfAPartialFeed_whenTheFormerNodeReturnsWithoutThem_thenTheWriterAsks()
       throws Exception {
     read("e", "Eve", 2);

@@ -139,7 +139,7 @@ public final class Batch {
    */
   public void noteSkipped(Change change) {
     if (change instanceof Change.Write write && write.hasFeed()) {
-      spans.merge(write.feed(), FeedSpan.of(write).skipped(), FeedSpan::plus);
+      spans.merge(write.feed(), FeedSpan.ofSkipped(write), FeedSpan::plus);
     } else if (change instanceof Change.SnapshotEnd end) {
       SnapshotCoverage ended = end.coverage();
       var span = new FeedSpan(ended.millis(), ended.millis(), ended.seq(), ended.seq(), Map.of());

@@ -9,7 +9,7 @@ import java.util.Map;
  *
  * @param firstMillis time at which the source made the earliest event
  * @param seq the greatest sequence number
- * @param skippedSeq the greatest sequence number of an event that the table may lack; 0 = none
+ * @param skippedSeq the position of the last snapshot whose events the table may lack; 0 = none
  * @param firstOffsets the offset of the first event in each partition that has one
  */
 record FeedSpan(
@@ -42,9 +42,18 @@ record FeedSpan(
     return new FeedSpan(firstMillis, lastMillis, seq, skippedSeq, Map.of());
   }
 
-  /** Returns this span with all its events counted as possibly skipped. */
-  FeedSpan skipped() {
-    return new FeedSpan(firstMillis, lastMillis, seq, seq, firstOffsets);
+  /**
+   * Returns the span of an event that the table may lack, with earlier events. A snapshot at the
+   * position of a streamed create or update follows that event, so it is not affected.
+   */
+  static FeedSpan ofSkipped(Change.Write write) {
+    boolean isStreamed = !write.isRead() && write.document() != null;
+    return new FeedSpan(
+        write.millis(),
+        write.millis(),
+        write.seq(),
+        write.seq() - (isStreamed ? 1 : 0),
+        Map.of(write.partition(), write.offset()));
   }
 
   FeedSpan reaching(long greatestSeq) {

@@ -79,7 +79,8 @@ final class Sweep {
     return isSkipped
             || topic.beginnings().entrySet().stream()
                 .anyMatch(first -> first.getValue() > position.next(first.getKey()))
-        ? "the table may lack records of that snapshot"
+        ? "the table may lack records of a snapshot at that position. defradb-compare --repair"
+            + " removes the rows"
         : "";
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.defradb.connect.source.record.SnapshotMarkers;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Date;
@@ -60,7 +61,7 @@ class LogicalTypesTest extends SharedNode {
             () -> {
               source.turn();
               return source.committed().stream()
-                  .filter(it -> it.topic().equals("p." + name))
+                  .filter(it -> it.topic().equals("p." + name) && !SnapshotMarkers.isMarker(it))
                   .toList();
             },
             events -> events.size() > number)
