@@ -274,7 +274,7 @@ public final class Comparison {
       }
       if (resent > 0 && tally.count(Verdict.MISSING) > 0) {
         notes.add(
-            "A writer ignores a document that it has erased, and logs that. Erase it at the node, too.");
+            "Rows are still missing. A writer ignores documents that were erased earlier, and its log says so.");
       }
       notes.addAll(repairNotes);
       String error =
