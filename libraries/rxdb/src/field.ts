@@ -125,6 +125,37 @@ export class Field {
   }
 }
 
+/**
+ * Converts an `Int` or a `JSON` value if only one of two schemas declares its property as text.
+ *
+ * @param sample a value in the new schema, which tells a `String` from JSON text
+ */
+export function retype(
+  value: unknown,
+  from?: JsonSchema,
+  to?: JsonSchema,
+  sample?: unknown,
+): unknown {
+  if (value === null || value === undefined || from === undefined || to === undefined) {
+    return value;
+  }
+  if (Array.isArray(value) && from.items && to.items) {
+    const item = Array.isArray(sample) ? sample[0] : undefined;
+    return value.map((it) => retype(it, from.items as JsonSchema, to.items as JsonSchema, item));
+  }
+  if (allowsOnlyStrings(from) === allowsOnlyStrings(to)) {
+    return value;
+  }
+  try {
+    const converted = allowsOnlyStrings(to) ? JSON.stringify(value) : JSON.parse(value as string);
+    const isString =
+      typeof value === "string" && typeof sample === "string" && sample !== converted;
+    return isString ? value : converted;
+  } catch {
+    return value; // a string that is not JSON text
+  }
+}
+
 function types(property: JsonSchema): string[] {
   return [property.type ?? []].flat();
 }

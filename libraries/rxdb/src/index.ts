@@ -1,17 +1,28 @@
-import type { RxCollection, RxDatabase } from "rxdb";
+import { addRxPlugin, type RxCollection, type RxDatabase, type RxStorage } from "rxdb";
 import { Journal } from "./journal.js";
 import { fieldNamesOf } from "./local.js";
+import { MIGRATION_PLUGIN } from "./migration.js";
 import { Replication, type ReplicationOptions } from "./replication.js";
-import { DEFRADB } from "./storage.js";
+import { DEFRADB, withTracking } from "./storage.js";
 import { requireExact, type Values } from "./values.js";
 
 export type { Problem } from "./journal.js";
 export type { Status } from "./leader.js";
 export type { Token } from "./node.js";
 export type { Replication, ReplicationOptions } from "./replication.js";
-export { withDefraDB } from "./storage.js";
 
 const replicated = new WeakSet<RxDatabase>();
+
+/**
+ * Prepares a storage for replication. It must be the innermost wrapper:
+ * `wrappedValidateAjvStorage({ storage: withDefraDB(getRxStorageDexie()) })`.
+ */
+export function withDefraDB<Internals, Options>(
+  storage: RxStorage<Internals, Options>,
+): RxStorage<Internals, Options> {
+  addRxPlugin(MIGRATION_PLUGIN);
+  return withTracking(storage);
+}
 
 /**
  * Starts to replicate collections with a node, and returns without waiting for it. Call it once
@@ -62,7 +73,7 @@ function requireDatabase(collections: RxCollection[]): RxDatabase {
 
 /** Makes a write fail if the storage would alter one of its values. */
 function rejectInexactValues(collection: RxCollection): void {
-  const names = fieldNamesOf(collection);
+  const names = fieldNamesOf(collection.schema.jsonSchema);
   const check = (document: Values) => {
     for (const name of names) {
       requireExact(name, document[name]);

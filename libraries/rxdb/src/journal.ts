@@ -1,4 +1,10 @@
-import type { RxCollection, RxDatabase, RxJsonSchema } from "rxdb";
+import {
+  getAllCollectionDocuments,
+  getWrappedStorageInstance,
+  type RxCollection,
+  type RxDatabase,
+  type RxJsonSchema,
+} from "rxdb";
 import { map, type Observable } from "rxjs";
 import type { Values } from "./values.js";
 
@@ -49,18 +55,48 @@ const SCHEMA: RxJsonSchema<Item> = {
 
 /** Stores the feed position, the unacknowledged batch and the problems in a collection. */
 export class Journal {
-  private constructor(private readonly items: RxCollection<Item>) {}
+  private constructor(
+    private readonly database: RxDatabase,
+    private readonly storage: RxCollection<Item>["storageInstance"],
+  ) {}
 
   static async open(database: RxDatabase): Promise<Journal> {
     if (!(NAME in database.collections)) {
       await database.addCollections({ [NAME]: { schema: SCHEMA } });
     }
-    return new Journal(database.collections[NAME] as RxCollection<Item>);
+    return new Journal(
+      database,
+      (database.collections[NAME] as RxCollection<Item>).storageInstance,
+    );
+  }
+
+  /** Opens an existing journal without adding its collection to the database. The caller closes it. */
+  static async openStorage(database: RxDatabase): Promise<Journal | undefined> {
+    const collections = await getAllCollectionDocuments(database.internalStore);
+    const schema = collections.find(({ data }) => data.name === NAME)?.data.schema;
+    if (schema === undefined) {
+      return undefined;
+    }
+    const storage = await database.storage.createStorageInstance<Item>({
+      databaseName: database.name,
+      databaseInstanceToken: database.token,
+      collectionName: NAME,
+      schema,
+      options: {},
+      multiInstance: database.multiInstance,
+      password: database.password,
+      devMode: false,
+    });
+    return new Journal(database, getWrappedStorageInstance(database, storage, schema));
+  }
+
+  close(): Promise<void> {
+    return this.storage.close();
   }
 
   /** Reads from the storage, because RxDB's cache may lack the last writes of another tab. */
   async load<T>(id: string): Promise<T | undefined> {
-    const [item] = await this.items.storageInstance.findDocumentsById([id], false);
+    const [item] = await this.storage.findDocumentsById([id], false);
     return item && JSON.parse(item.json);
   }
 
@@ -77,12 +113,13 @@ export class Journal {
   }
 
   problems$(): Observable<Problem[]> {
-    const query = this.items.find({ selector: { isProblem: true } });
+    const collection = this.database.collections[NAME] as RxCollection<Item>;
+    const query = collection.find({ selector: { isProblem: true } });
     return query.$.pipe(map((items) => items.map((item) => JSON.parse(item.json))));
   }
 
   private async put(item: Item, isDeleted: boolean): Promise<void> {
-    const storage = this.items.storageInstance;
+    const { storage } = this;
     const [previous] = await storage.findDocumentsById([item.id], true);
     if ((previous?.json ?? "") === item.json) {
       return;

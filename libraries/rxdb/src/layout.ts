@@ -1,13 +1,14 @@
 import type { JsonSchema } from "rxdb";
 import { Field } from "./field.js";
 import { DOC_ID, type LocalCollection } from "./local.js";
+import type { Entry } from "./merge.js";
 import type { CollectionDescription } from "./node.js";
 import type { Version } from "./storage.js";
 import { changedFields, type Values } from "./values.js";
 
 /** Maps the documents of an RxDB collection to those of a collection on the node. */
 export class Layout {
-  readonly fields: Field[];
+  private readonly fields: Field[];
   readonly isProtected: boolean;
   readonly hasProtectedFields: boolean;
 
@@ -17,17 +18,16 @@ export class Layout {
   /** Throws if the two schemas do not fit. */
   constructor(
     private readonly local: LocalCollection,
-    description: CollectionDescription,
+    private readonly description: CollectionDescription,
   ) {
     const { version, schema } = description;
     const properties = local.schema.properties as Record<string, JsonSchema>;
     this.fields = local.fieldNames.map((name) => {
-      const field = schema.Fields.find((each) => each.Name === name);
-      if (typeof field?.Kind !== "number") {
+      const field = this.fieldOf(name, properties[name] ?? {});
+      if (field === undefined) {
         throw new Error(`${local.name}: the node stores no field "${name}"`);
       }
-      const defaultValue = version.Fields.find((each) => each.Name === name)?.DefaultValue;
-      return new Field(name, properties[name] ?? {}, field.Kind, field.Typ, defaultValue);
+      return field;
     });
     const key = schema.Fields.find((field) => field.Name === local.primaryKey);
     const isStringKey =
@@ -42,6 +42,22 @@ export class Layout {
       local.fieldNames.includes(Name),
     );
     this.fingerprint = JSON.stringify([version.VersionID, local.schema]);
+  }
+
+  /** Returns the fields of the schema, and the given removed ones that the node still has. */
+  fieldsWith(removed: Record<string, JsonSchema> = {}): Field[] {
+    return this.fields.concat(
+      Object.entries(removed).flatMap(([name, property]) => this.fieldOf(name, property) ?? []),
+    );
+  }
+
+  private fieldOf(name: string, property: JsonSchema): Field | undefined {
+    const { version, schema } = this.description;
+    const field = schema.Fields.find((each) => each.Name === name);
+    const defaultValue = version.Fields.find((each) => each.Name === name)?.DefaultValue;
+    return typeof field?.Kind === "number"
+      ? new Field(name, property, field.Kind, field.Typ, defaultValue)
+      : undefined;
   }
 
   /** Returns the primary key and the local values of a document of the node, or throws. */
@@ -66,7 +82,7 @@ export class Layout {
    * Returns, as JSON text, the operation that takes a document from `base` to `values`. Throws if a
    * value cannot be sent exactly.
    */
-  operation(id: string, base: Version | null, values: Values | null): string {
+  operation(id: string, { base, values, removed }: Entry): string {
     const collection = this.local.name;
     if (values === null) {
       return JSON.stringify({ op: "delete", collection, docID: base?.docID });
@@ -79,7 +95,7 @@ export class Layout {
       : { op: "upsert", collection, key: { [this.local.primaryKey]: id } };
     // A new document also has its explicit nulls, which suppress defaults.
     const names = base ? changedFields(base.values, values) : Object.keys(values);
-    const changed = this.fields.filter(
+    const changed = this.fieldsWith(removed).filter(
       ({ name }) => name !== this.local.primaryKey && names.includes(name),
     );
     const replaced = base?.values ?? {};

@@ -2,6 +2,7 @@ import type { RxCollection } from "rxdb";
 import { Inbox } from "./inbox.js";
 import type { Journal } from "./journal.js";
 import { LocalCollection } from "./local.js";
+import { requireMigrated } from "./migration.js";
 import { type NodeApi, NodeError } from "./node.js";
 import { Pull } from "./pull.js";
 import { Push } from "./push.js";
@@ -113,6 +114,9 @@ export class Leader {
 
   private async exchange(isRequested: boolean): Promise<void> {
     if (!this.isOpen) {
+      await Promise.all(
+        [...this.inboxes.values()].map((it) => requireMigrated(it.local.collection)),
+      );
       await Promise.all([...this.inboxes.values()].map((inbox) => inbox.open()));
       await this.pull.open();
       await this.push.open();

@@ -7,9 +7,11 @@ import {
   type RxJsonSchema,
   type RxStorageDefaultCheckpoint,
 } from "rxdb";
-import { type Entry, hasEdits, remoteOf } from "./merge.js";
-import { DEFRADB, type Stored, trackingOf, type Version } from "./storage.js";
-import { isEqual, type Values } from "./values.js";
+import type { Layout } from "./layout.js";
+import { type Entry, hasEdits, remoteOf, type Write } from "./merge.js";
+import { type Rewrites, redoRewrites, undoRewrites } from "./rewrites.js";
+import { DEFRADB, type Stored, trackingOf, type Version, writeRows } from "./storage.js";
+import { isEqual, isSameValue, pick, type Values } from "./values.js";
 
 /** The optional property in which the application gets the node's `_docID`. */
 export const DOC_ID = "docID";
@@ -29,10 +31,20 @@ export interface Change {
 }
 
 /** Returns the names of the replicated properties. */
-export function fieldNamesOf(collection: RxCollection): string[] {
-  return Object.keys(collection.schema.jsonSchema.properties).filter(
-    (name) => !name.startsWith("_") && name !== DOC_ID,
-  );
+export function fieldNamesOf(schema: { properties: object }): string[] {
+  return Object.keys(schema.properties).filter((name) => !name.startsWith("_") && name !== DOC_ID);
+}
+
+/** Returns the stored values; null if the user or the node has deleted the document. */
+export function shownValues(
+  document: Stored | undefined,
+  names: string[],
+  rewrites: Rewrites | undefined,
+): Values | null {
+  if (document === undefined || (document._deleted && document._rev !== rewrites?.droppedRev)) {
+    return null;
+  }
+  return pick(document, document._deleted ? [] : names);
 }
 
 /** Reads and writes the documents of an RxDB collection together with their replication state. */
@@ -48,6 +60,12 @@ export class LocalCollection {
   readonly ids = new Map<string, string>();
   readonly docIDs = new Map<string, string>();
 
+  /** The unacknowledged writes that a migration has converted, by UUID. */
+  readonly migratedWrites = new Map<string, Write>();
+
+  /** The mapping to the node's type; undefined until the node has been reached. */
+  layout: Layout | undefined;
+
   private scannedAt: number | undefined;
 
   /** @param name the name of the collection on the node */
@@ -57,7 +75,7 @@ export class LocalCollection {
   ) {
     this.schema = collection.schema.jsonSchema;
     this.primaryKey = collection.schema.primaryPath;
-    this.fieldNames = fieldNamesOf(collection);
+    this.fieldNames = fieldNamesOf(this.schema);
   }
 
   /**
@@ -82,7 +100,11 @@ export class LocalCollection {
       );
       for (const document of page.documents) {
         this.noteWrite(document);
-        this.noteRemote(this.idOf(document), remoteOf(trackingOf(document)));
+        const { rewrites, ...tracking } = trackingOf(document);
+        this.noteRemote(this.idOf(document), remoteOf(tracking));
+        if (rewrites?.write) {
+          this.migratedWrites.set(rewrites.write.uuid, rewrites.write);
+        }
       }
       checkpoint = page.checkpoint;
       count = page.documents.length;
@@ -105,13 +127,29 @@ export class LocalCollection {
     return new Map(documents.map((document) => [this.idOf(document), document]));
   }
 
-  entryOf(document: Stored | undefined): Entry {
-    const tracking = trackingOf(document);
-    if (document === undefined || document._deleted) {
-      return { values: null, ...tracking };
+  /** @param remote the node's state, if it is newer than the stored one */
+  entryOf(document: Stored | undefined, remote?: Version | null): Entry {
+    const { rewrites, ...tracking } = trackingOf(document);
+    const values = shownValues(document, this.fieldNames, rewrites);
+    if (rewrites === undefined) {
+      return { values, ...tracking };
     }
-    const names = this.fieldNames.filter((name) => document[name] !== undefined);
-    return { values: Object.fromEntries(names.map((name) => [name, document[name]])), ...tracking };
+    const { removed } = rewrites;
+    const latest = remote === undefined ? remoteOf(tracking) : remote;
+    const fields = this.layout?.fieldsWith(removed);
+    return undoRewrites({ values, removed, ...tracking }, rewrites, latest, fields);
+  }
+
+  /**
+   * Returns whether the user has replaced a migrated value since the last {@link update}. An update
+   * must then precede the write, or an edit back to that value would be undone as a rewrite.
+   */
+  hasEditedRewrites(document: Stored | undefined): boolean {
+    const fields = Object.entries(trackingOf(document).rewrites?.fields ?? {});
+    return (
+      document?._deleted === false &&
+      fields.some(([name, [last]]) => !isSameValue(document[name], last?.after))
+    );
   }
 
   /**
@@ -138,13 +176,15 @@ export class LocalCollection {
     const rows: BulkWriteRow<Values>[] = [];
     const results = changes.map((change) => {
       const previous = stored.get(change.id);
-      const entry = this.entryOf(previous);
+      const entry = this.entryOf(previous, change.remote);
       const next = change.apply(
         entry,
         change.remote === undefined ? remoteOf(entry) : change.remote,
       );
-      if (!isEqual(entry, next) && !(isAbsent(entry) && isAbsent(next))) {
-        rows.push({ previous, document: this.documentOf(change.id, next, previous) });
+      const isMigrated = entry.removed !== undefined;
+      if (isMigrated || (!isEqual(entry, next) && !(isAbsent(entry) && isAbsent(next)))) {
+        const state = isMigrated ? this.withRewrites(previous as Stored, entry, next) : next;
+        rows.push({ previous, document: this.documentOf(change.id, state, previous) });
       }
       return { change, next };
     });
@@ -176,24 +216,46 @@ export class LocalCollection {
   /** Writes below RxDB's own wrapper, which would replace the `_meta` of new documents. */
   private async write(rows: BulkWriteRow<Values>[]) {
     const { database, storageInstance } = this.collection;
-    const write = () => storageInstance.originalStorageInstance.bulkWrite(rows, DEFRADB);
-    return rows.length === 0 ? [] : (await database.lockedRun(write)).error;
+    const write = () => writeRows(storageInstance.originalStorageInstance, rows);
+    return rows.length === 0 ? [] : database.lockedRun(write);
+  }
+
+  /** Returns the state to store for a migrated document that changes from `entry` to `next`. */
+  private withRewrites(
+    previous: Stored,
+    entry: Entry,
+    next: Entry,
+  ): Entry & { rewrites?: Rewrites } {
+    const droppedRev = previous._deleted ? this.nextRevision(previous) : undefined;
+    const old = { ...(trackingOf(previous).rewrites as Rewrites), droppedRev };
+    const shown = previous._deleted ? {} : pick(previous, this.fieldNames);
+    const { values, rewrites } =
+      this.layout === undefined && next.values !== null
+        ? { values: shown, rewrites: old }
+        : redoRewrites(shown, old, entry, next);
+    return { ...next, values: rewrites?.droppedRev ? null : values, removed: undefined, rewrites };
   }
 
   private documentOf(id: string, entry: Entry, previous: Stored | undefined): Stored {
     const { values, ...tracking } = entry;
     const version = entry.base ?? remoteOf(entry);
-    // A tombstone needs values, too, in order to pass the validator.
-    const content = JSON.parse(JSON.stringify(values ?? { ...version?.values, ...previous }));
+    // The event of a delete passes through the other wrappers, so a new tombstone has values.
+    const content = JSON.parse(
+      JSON.stringify(values ?? (previous?._deleted === false ? previous : {})),
+    );
     return {
       ...content,
-      ...(DOC_ID in this.schema.properties && version && { [DOC_ID]: version.docID }),
+      ...(DOC_ID in this.schema.properties && values && version && { [DOC_ID]: version.docID }),
       [this.primaryKey]: id,
       _deleted: values === null,
       _attachments: previous?._attachments ?? {},
-      _rev: createRevision(this.collection.database.token, previous),
+      _rev: this.nextRevision(previous),
       _meta: { ...previous?._meta, lwt: now(), [DEFRADB]: JSON.stringify(tracking) },
     };
+  }
+
+  private nextRevision(previous: Stored | undefined): string {
+    return createRevision(this.collection.database.token, previous);
   }
 
   private noteRemote(id: string, remote: Version | null): void {

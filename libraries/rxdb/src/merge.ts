@@ -1,11 +1,14 @@
+import type { JsonSchema } from "rxdb";
 import type { Field } from "./field.js";
 import type { Tracking, Version } from "./storage.js";
 import { changedFields, isEqual, isSameDocument, type Values } from "./values.js";
 
 /** A local document with its replication state. */
 export interface Entry extends Tracking {
-  /** The values that the application sees; null if the document is deleted or missing. */
+  /** The base with the user's edits; null if the document is deleted or missing. */
   values: Values | null;
+  /** The properties that migrations have removed. Their unsent edits are still in `values`. */
+  removed?: Record<string, JsonSchema>;
 }
 
 /** The state of a document at the moment at which it was put into a batch. */
@@ -49,10 +52,11 @@ export function receive(entry: Entry, remote: Version | null, isInFlight: boolea
 export function settle(
   entry: Entry,
   remote: Version | null,
-  write: Write,
+  original: Write,
   outcome: Outcome,
   fields: Field[],
 ): Entry {
+  const write = withBase(original, entry.base);
   const { values } = entry;
   const { sent, uuid } = write;
   if (entry.settled === uuid) {
@@ -82,6 +86,18 @@ export function settle(
     }
   }
   return entryOf(merged, { docID: remote.docID, values: base }, remote, uuid);
+}
+
+/** Applies a write to the current base, which changes when the user edits a migrated value. */
+function withBase(write: Write, base: Version | null): Write {
+  if (base === null || write.base === null || write.sent === null) {
+    return write;
+  }
+  const sent = { ...base.values };
+  for (const name of changedFields(write.base.values, write.sent)) {
+    sent[name] = write.sent[name];
+  }
+  return { ...write, base, sent };
 }
 
 /**

@@ -30,15 +30,14 @@ interface Snapshot {
   fingerprint: string;
 }
 
-interface State {
+export interface PullState {
   position?: { feedId: string; seq: number; time?: string };
   snapshots: Record<string, Snapshot>;
 }
 
 /** Loads snapshots of the collections, and follows the change feed from there. */
 export class Pull {
-  private state: State = { snapshots: {} };
-  private layouts = new Map<string, Layout>();
+  private state: PullState = { snapshots: {} };
   private isBehind = true;
   private recheckedAt = 0;
 
@@ -50,7 +49,7 @@ export class Pull {
   ) {}
 
   async open(): Promise<void> {
-    this.state = (await this.journal.load<State>("pull")) ?? this.state;
+    this.state = (await this.journal.load<PullState>("pull")) ?? this.state;
     for (const name of Object.keys(this.state.snapshots)) {
       if (!this.inboxes.get(name)?.local.ids.size) {
         this.invalidate(name); // the application may have removed the collection
@@ -74,12 +73,12 @@ export class Pull {
       if (description === undefined) {
         throw new Error(`the node has no collection "${name}"`);
       }
-      this.layouts.set(name, new Layout(local, description));
+      local.layout = new Layout(local, description);
     }
   }
 
   layout(name: string): Layout {
-    return this.layouts.get(name) as Layout;
+    return this.inboxes.get(name)?.local.layout as Layout;
   }
 
   /** Returns the collections that the caller's roles may not read. */
@@ -169,7 +168,8 @@ export class Pull {
   }
 
   private outdated(): string[] {
-    return [...this.layouts].flatMap(([name, { fingerprint }]) => {
+    return [...this.inboxes.keys()].flatMap((name) => {
+      const { fingerprint } = this.layout(name);
       const snapshot = this.state.snapshots[name];
       const isValid =
         snapshot?.fingerprint === fingerprint && ageOf(snapshot.time) < SNAPSHOT_AGE_MAX_MS;
@@ -286,7 +286,7 @@ function positionOf(page: Page) {
 }
 
 /** Returns whether a position is gone only because the node has removed old entries. */
-function hasExpired(position: State["position"], { feed }: NodeError): boolean {
+function hasExpired(position: PullState["position"], { feed }: NodeError): boolean {
   return (
     position === undefined ||
     (feed?.feedId === position.feedId && position.seq < feed.oldestSeq - 1)

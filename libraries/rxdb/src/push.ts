@@ -19,7 +19,7 @@ interface Batch {
   writes: (Write | null)[];
 }
 
-interface State {
+export interface PushState {
   /** The principal that owns the local edits. */
   user: string;
   client: string;
@@ -31,7 +31,7 @@ interface State {
 
 /** Sends the local edits to the node, one batch at a time, each batch exactly once. */
 export class Push {
-  private state: State | undefined;
+  private state: PushState | undefined;
 
   constructor(
     private readonly node: NodeApi,
@@ -41,9 +41,12 @@ export class Push {
   ) {}
 
   async open(): Promise<void> {
-    const state = await this.journal.load<State>("push");
+    const state = await this.journal.load<PushState>("push");
     const writes = state?.batch?.writes ?? [];
-    for (const [index, write] of writes.entries()) {
+    for (const [index, stored] of writes.entries()) {
+      const write =
+        stored && (this.inbox(stored.collection).local.migratedWrites.get(stored.uuid) ?? stored);
+      writes[index] = write;
       // A collection that the application has removed must not look like a set of deletes.
       if (write && (await this.inbox(write.collection).local.read([write.id])).size === 0) {
         writes[index] = null;
@@ -69,30 +72,30 @@ export class Push {
       const { writes } = state.batch;
       const outcomes = await this.deliver(state.batch, isNew);
       await this.merge(writes.flatMap((it, i) => (it ? [[it, outcomes[i] as Outcome]] : [])));
-      await this.save({ ...(this.state as State), batch: undefined });
+      await this.save({ ...(this.state as PushState), batch: undefined });
     }
     return true;
   }
 
   /** Stores a batch with edits of one collection, if it has any that can be sent. */
-  private async freeze(state: State, inbox: Inbox): Promise<State> {
+  private async freeze(state: PushState, inbox: Inbox): Promise<PushState> {
     const { local } = inbox;
     const ids = [...local.pending.keys()].slice(0, BATCH_WRITES_MAX);
     const documents = await local.read(ids);
-    const unedited: string[] = [];
+    const unsent: string[] = [];
     const invalid: [Write, Outcome][] = [];
     const writes: Write[] = [];
     const operations: string[] = [];
     let bytes = 0;
     for (const id of ids) {
       const entry = local.entryOf(documents.get(id));
-      if (!hasEdits(entry)) {
-        unedited.push(id);
+      if (!hasEdits(entry) || local.hasEditedRewrites(documents.get(id))) {
+        unsent.push(id);
       } else if (bytes < BATCH_BYTES) {
         const uuid = crypto.randomUUID();
         const write = { collection: local.name, id, uuid, base: entry.base, sent: entry.values };
         try {
-          const operation = this.pull.layout(local.name).operation(id, write.base, write.sent);
+          const operation = this.pull.layout(local.name).operation(id, entry);
           bytes += requireSize(operation);
           operations.push(operation);
           writes.push(write);
@@ -106,7 +109,7 @@ export class Push {
     const number = state.number + 1;
     const batch = { client: state.client, number, operations: operations.join(), writes };
     const next = writes.length === 0 ? state : await this.save({ ...state, number, batch });
-    await inbox.apply(unedited.map((id) => ({ id, apply: (it, to) => receive(it, to, false) })));
+    await inbox.apply(unsent.map((id) => ({ id, apply: (it, to) => receive(it, to, false) })));
     await this.merge(invalid);
     return next;
   }
@@ -144,7 +147,7 @@ export class Push {
   }
 
   /** Registers a new client. An ID is never reused, because the node would forget its batches. */
-  private async register(): Promise<State> {
+  private async register(): Promise<PushState> {
     const client = crypto.randomUUID();
     const { user } = await this.node.send(client, 0, "");
     if (this.state !== undefined && this.state.user !== user) {
@@ -175,16 +178,17 @@ export class Push {
         await this.journal.report(problem);
       }
     }
-    const { fields } = this.pull.layout(name);
+    const layout = this.pull.layout(name);
     await inbox.apply(
       results.map(([write, outcome]) => ({
         id: write.id,
-        apply: (entry, remote) => settle(entry, remote, write, outcome, fields),
+        apply: (entry, remote) =>
+          settle(entry, remote, write, outcome, layout.fieldsWith(entry.removed)),
       })),
     );
   }
 
-  private async save(state: State): Promise<State> {
+  private async save(state: PushState): Promise<PushState> {
     await this.journal.save("push", state);
     this.state = state;
     for (const [name, { inFlight }] of this.inboxes) {

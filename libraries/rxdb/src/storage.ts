@@ -7,6 +7,7 @@ import {
   type RxStorage,
   type RxStorageInstance,
 } from "rxdb";
+import type { Rewrites } from "./rewrites.js";
 import type { Values } from "./values.js";
 
 /** A state of a document on the node. */
@@ -29,22 +30,44 @@ export interface Tracking {
 }
 
 export type Stored = RxDocumentData<Values>;
-type Instance = RxStorageInstance<Values, unknown, unknown>;
+export type Instance = RxStorageInstance<Values, unknown, unknown>;
 type Row = BulkWriteRow<Values>;
 
 /** Names the state in `_meta`, the adapter's own writes, and the mark of a wrapped storage. */
 export const DEFRADB = "defradb";
 
-export function trackingOf(document: Stored | undefined): Tracking {
+/** The write functions below the validator, which replaces the function of the same instance. */
+const unvalidatedWrites = new WeakMap<Instance, Instance["bulkWrite"]>();
+
+export function trackingOf(document: Stored | undefined): Tracking & { rewrites?: Rewrites } {
   const text = document?._meta[DEFRADB];
   return typeof text === "string" ? JSON.parse(text) : { base: null };
 }
 
-/**
- * Prepares a storage for replication. It must be the innermost wrapper:
- * `wrappedValidateAjvStorage({ storage: withDefraDB(getRxStorageDexie()) })`.
- */
-export function withDefraDB<Internals, Options>(
+/** Returns whether a document is a tombstone that has no value but its primary key. */
+function isEmptyTombstone(document: Stored, primaryKey: string): boolean {
+  const isValue = (name: string) => name !== primaryKey && !name.startsWith("_");
+  return document._deleted && !Object.keys(document).some(isValue);
+}
+
+/** Makes the adapter's own writes, and returns the errors. Empty tombstones are not validated. */
+export async function writeRows(instance: Instance, rows: Row[]) {
+  const primaryKey = getPrimaryFieldOfPrimaryKey(instance.schema.primaryKey);
+  let inner: Instance & { originalStorageInstance?: Instance } = instance;
+  while (!unvalidatedWrites.has(inner) && inner.originalStorageInstance) {
+    inner = inner.originalStorageInstance;
+  }
+  const validated = instance.bulkWrite.bind(instance);
+  const write = async (bulkWrite: Instance["bulkWrite"], isEmpty: boolean) => {
+    const part = rows.filter((row) => isEmptyTombstone(row.document, primaryKey) === isEmpty);
+    return part.length === 0 ? [] : (await bulkWrite(part, DEFRADB)).error;
+  };
+  const errors = await write(validated, false);
+  return errors.concat(await write(unvalidatedWrites.get(inner) ?? validated, true));
+}
+
+/** Wraps a storage so that it preserves the replication state of its documents. */
+export function withTracking<Internals, Options>(
   storage: RxStorage<Internals, Options>,
 ): RxStorage<Internals, Options> {
   const wrapped: RxStorage<Internals, Options> = {
@@ -69,8 +92,9 @@ function protectTracking(instance: Instance): void {
         : await withStoredTracking(instance, rows, primaryKey),
       context,
     );
-  // A purged tombstone would take its unsent delete with it.
-  instance.cleanup = async (age) => (await hasUnsentDelete(instance)) || cleanup(age);
+  unvalidatedWrites.set(instance, instance.bulkWrite);
+  // A purged tombstone would take its unsent write with it.
+  instance.cleanup = async (age) => (await hasUnsentTombstone(instance)) || cleanup(age);
 }
 
 /** Removes the values of a document that the node has deleted, erased or hidden. */
@@ -108,8 +132,13 @@ async function withStoredTracking(instance: Instance, rows: Row[], primaryKey: s
   });
 }
 
-async function hasUnsentDelete(instance: Instance): Promise<boolean> {
-  const query = normalizeMangoQuery(instance.schema, { selector: { _deleted: { $eq: true } } });
+async function hasUnsentTombstone(instance: Instance): Promise<boolean> {
+  // IndexedDB omits an empty tombstone from the indexes of the application's fields.
+  const fields = ["_meta.lwt", getPrimaryFieldOfPrimaryKey(instance.schema.primaryKey)];
+  const selector = { _deleted: { $eq: true } };
+  const query = normalizeMangoQuery(instance.schema, { selector, index: fields });
   const { documents } = await instance.query(prepareQuery(instance.schema, query));
-  return documents.some((document) => trackingOf(document).base !== null);
+  return documents
+    .map(trackingOf)
+    .some(({ base, rewrites }) => base || rewrites?.droppedRev || rewrites?.write);
 }

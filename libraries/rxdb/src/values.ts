@@ -23,10 +23,21 @@ function definedEntries(value: object): [string, unknown][] {
   return Object.entries(value).filter(([, member]) => member !== undefined);
 }
 
+/** Compares two values of a field. */
+export function isSameValue(one: unknown, other: unknown): boolean {
+  return isEqual(one ?? null, other ?? null);
+}
+
+/** Returns the named properties that have a value. */
+export function pick<T>(values: Record<string, T>, names: string[]): Record<string, T> {
+  const present = names.filter((name) => values[name] !== undefined);
+  return Object.fromEntries(present.map((name) => [name, values[name] as T]));
+}
+
 /** Returns the names of the fields that differ. */
 export function changedFields(one: Values | null, other: Values | null): string[] {
   return Object.keys({ ...one, ...other }).filter(
-    (name) => !isEqual(one?.[name] ?? null, other?.[name] ?? null),
+    (name) => !isSameValue(one?.[name], other?.[name]),
   );
 }
 

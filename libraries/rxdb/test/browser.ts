@@ -1,10 +1,13 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
+import { createServer } from "node:http";
 import { delimiter, join } from "node:path";
-import { it } from "node:test";
+import { it, type TestContext } from "node:test";
+import { build } from "esbuild";
 import { type BrowserContext, chromium, type Page } from "playwright-core";
 import { serveExample } from "../example/server.js";
+import { addType, onNode } from "./device.js";
 import { eventually, node } from "./node.js";
 
 /** Returns the tasks that a page shows. */
@@ -38,18 +41,51 @@ function awaitStatus(page: Page, text: string) {
   return eventually(async () => assert.equal(await page.getByRole("status").textContent(), text));
 }
 
+async function launch(t: TestContext) {
+  const executablePath = (process.env.PATH ?? "")
+    .split(delimiter)
+    .map((folder) => join(folder, "chromium"))
+    .find((file) => existsSync(file));
+  assert.ok(executablePath, "chromium is not on the PATH");
+  const browser = await chromium.launch({ executablePath });
+  t.after(() => browser.close());
+  return browser;
+}
+
 export function browserTest(): void {
+  it("migrates tombstones and unsent writes in IndexedDB", async (t) => {
+    const type = await addType("done: Boolean");
+    const { outputFiles } = await build({
+      entryPoints: ["test/versions.ts"],
+      bundle: true,
+      write: false,
+      globalName: "versions",
+    });
+    const site = createServer((_, response) => response.end("")).listen(node.pagePort, "127.0.0.1");
+    t.after(() => site.close().closeAllConnections());
+    const page = await (await launch(t)).newPage();
+    const target = JSON.stringify({ url: node.url, token: await node.apiKey("versions"), type });
+    const run = async (version: string) => {
+      await page.goto(`http://127.0.0.1:${node.pagePort}`);
+      await page.addScriptTag({ content: outputFiles[0]?.text });
+      return page.evaluate(`versions.${version}(${target})`);
+    };
+
+    await run("first");
+    const problems = await run("second");
+
+    assert.deepEqual(problems, []);
+    assert.deepEqual(
+      await onNode(type),
+      ["dropped", "edited"].map((id) => ({ id, title: id, votes: 2 })),
+    );
+  });
+
   it("ends with equal data in two browsers, of which one was offline and reloaded", async (t) => {
     await node.call("POST", "schema", await readFile("example/schema.graphql", "utf8"));
     const site = await serveExample(node.url, node.pagePort);
     t.after(site.close);
-    const executablePath = (process.env.PATH ?? "")
-      .split(delimiter)
-      .map((folder) => join(folder, "chromium"))
-      .find((file) => existsSync(file));
-    assert.ok(executablePath, "chromium is not on the PATH");
-    const browser = await chromium.launch({ executablePath });
-    t.after(() => browser.close());
+    const browser = await launch(t);
     const errors: Error[] = [];
     const open = async (context: BrowserContext) => {
       context.setDefaultTimeout(90_000);

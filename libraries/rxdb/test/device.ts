@@ -51,9 +51,12 @@ export interface Settings {
   token?: Token;
   recheckMs?: number;
   primaryKey?: string;
-  properties?: Record<string, JsonSchema>;
-  /** The version of the RxDB schema, 0 or 1. */
+  /** Further properties; undefined removes a common one. */
+  properties?: Record<string, JsonSchema | undefined>;
+  /** The version of the RxDB schema. */
   version?: number;
+  strategies?: RxCollectionCreator["migrationStrategies"];
+  autoMigrate?: boolean;
   /** The node's type for {@link Device.second}. */
   secondType?: string;
 }
@@ -94,6 +97,17 @@ export class Device {
   async reload(): Promise<void> {
     await this.database.close();
     await this.open();
+  }
+
+  /** Reloads with one further schema version for each strategy. */
+  upgrade(properties: Settings["properties"], ...strategies: ((old: Values) => unknown)[]) {
+    const { settings } = this;
+    settings.properties = { ...settings.properties, ...properties };
+    for (const strategy of strategies) {
+      settings.version = (settings.version ?? 0) + 1;
+      settings.strategies = { ...settings.strategies, [settings.version]: strategy };
+    }
+    return this.reload();
   }
 
   setOnline(isOnline: boolean): void {
@@ -158,15 +172,17 @@ export class Device {
       storage: wrappedValidateAjvStorage({ storage: withDefraDB(getRxStorageMemory()) }),
     });
     const text = { type: "string" };
+    const common = { id: KEY, title: text, note: text, votes: { type: "number" } };
     const creator: RxCollectionCreator<Values> = {
       schema: {
         version,
         type: "object",
         primaryKey,
-        properties: { id: KEY, title: text, note: text, votes: { type: "number" }, ...properties },
+        properties: JSON.parse(JSON.stringify({ ...common, ...properties })),
         required: [primaryKey, "title"],
       },
-      migrationStrategies: version === 0 ? {} : { 1: (document) => document },
+      migrationStrategies: version === 0 ? {} : { 1: (it) => it, ...this.settings.strategies },
+      autoMigrate: this.settings.autoMigrate,
     };
     this.documents = (await this.database.addCollections({ documents: creator })).documents;
     const collections = { [this.type]: this.documents };
