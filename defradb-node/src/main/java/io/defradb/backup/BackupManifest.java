@@ -1,6 +1,7 @@
 package io.defradb.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.db.restore.HistoryGap;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -16,13 +17,17 @@ import java.util.regex.Pattern;
  * Describes one backup. See docs/formats/backup.md.
  *
  * @param time all writes that were acknowledged before it are included
+ * @param isRecorded whether the store has this time among its {@link
+ *     io.defradb.db.restore.BackupTimes}
  * @param storeId empty if the node did not record one; see {@link #store}
  * @param seq the last entry of the log
  * @param storeFormat the format version of the store
  * @param settings the text of {@code config.yaml} without its secret; empty = none
+ * @param abandoned the numbers of the earlier backups with changes that the store has lost since
  */
 public record BackupManifest(
     Instant time,
+    boolean isRecorded,
     String storeId,
     String feedId,
     long seq,
@@ -30,6 +35,8 @@ public record BackupManifest(
     boolean isEncrypted,
     BackupKeys keys,
     String settings,
+    List<HistoryGap> gaps,
+    List<Integer> abandoned,
     List<StoreFile> files) {
   private static final int VERSION = 1;
   private static final Pattern FILE_NAME = Pattern.compile("\\w[\\w.-]{0,63}");
@@ -53,6 +60,8 @@ public record BackupManifest(
   }
 
   public BackupManifest {
+    gaps = List.copyOf(gaps);
+    abandoned = List.copyOf(abandoned);
     files = List.copyOf(files);
   }
 
@@ -71,20 +80,35 @@ public record BackupManifest(
     return files.stream().mapToLong(StoreFile::size).sum();
   }
 
-  BackupManifest with(BackupKeys newKeys, List<StoreFile> newFiles) {
+  BackupManifest with(BackupKeys newKeys, List<Integer> newAbandoned, List<StoreFile> newFiles) {
     return new BackupManifest(
-        time, storeId, feedId, seq, storeFormat, isEncrypted, newKeys, settings, newFiles);
+        time,
+        isRecorded,
+        storeId,
+        feedId,
+        seq,
+        storeFormat,
+        isEncrypted,
+        newKeys,
+        settings,
+        gaps,
+        newAbandoned,
+        newFiles);
   }
 
   JsonWriter write(JsonWriter json) {
     json.beginObject().name("version").number(VERSION).name("time").string(time.toString());
-    json.name("storeId").string(storeId);
+    json.name("recorded").bool(isRecorded).name("storeId").string(storeId);
     json.name("feedId").string(feedId).name("seq").number(seq);
     json.name("storeFormat").number(storeFormat).name("encrypted").bool(isEncrypted);
     json.name("keys").beginObject();
     keys.fingerprints().forEach((name, fingerprint) -> json.name(name).string(fingerprint));
     json.endObject().name("sealedKeys").string(keys.sealed());
-    json.name("settings").string(settings).name("files").beginArray();
+    json.name("settings").string(settings).name("gaps").beginArray();
+    gaps.forEach(gap -> json.string(gap.toText()));
+    json.endArray().name("abandoned").beginArray();
+    abandoned.forEach(number -> json.number((long) number));
+    json.endArray().name("files").beginArray();
     for (StoreFile file : files) {
       json.beginObject().name("name").string(file.name).name("size").number(file.size);
       json.name("id").string(file.id).name("chunks").beginArray();
@@ -115,6 +139,7 @@ public record BackupManifest(
     try {
       return new BackupManifest(
           Instant.parse(json.path("time").asText()),
+          json.path("recorded").asBoolean(),
           json.path("storeId").asText(),
           json.path("feedId").asText(),
           json.path("seq").asLong(),
@@ -122,6 +147,8 @@ public record BackupManifest(
           json.path("encrypted").asBoolean(),
           new BackupKeys(keys, json.path("sealedKeys").asText()),
           json.path("settings").asText(),
+          json.path("gaps").valueStream().map(gap -> HistoryGap.parse(gap.asText())).toList(),
+          json.path("abandoned").valueStream().map(JsonNode::asInt).toList(),
           files);
     } catch (DateTimeException e) {
       throw malformed();

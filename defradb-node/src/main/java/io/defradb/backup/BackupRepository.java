@@ -75,6 +75,19 @@ public record BackupRepository(BackupTarget target) {
   }
 
   /**
+   * Returns the greatest number among the backups that the target hides, which can return; 0 =
+   * none. The target warns of them.
+   */
+  public int checkHidden() throws IOException {
+    return target.hidden(MANIFESTS).stream()
+        .map(MANIFEST::matcher)
+        .filter(Matcher::matches)
+        .mapToInt(name -> Integer.parseInt(name.group(1)))
+        .max()
+        .orElse(0);
+  }
+
+  /**
    * Returns all backups, the oldest first.
    *
    * @param onDamage receives the error of each damaged manifest, which is skipped

@@ -13,17 +13,21 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds one backup to a target. It stores only the files that no earlier backup has, and writes the
- * manifest last, so an interruption leaves the earlier backups as they are. For one thread.
+ * Adds one backup to a target. It stores only the files that the last backup does not have intact,
+ * and writes the manifest last, so an interruption leaves the earlier backups as they are. For one
+ * thread.
  */
 public final class BackupWriter {
   private final BackupRepository repository;
+  private final StoredChunks stored;
   private final List<Backup> earlier;
   private final Map<String, StoreFile> reusable = new HashMap<>();
   private final boolean allowsNewStore;
@@ -40,6 +44,7 @@ public final class BackupWriter {
    */
   public BackupWriter(
       BackupRepository repository,
+      StoredChunks stored,
       List<Backup> earlier,
       boolean isFull,
       boolean allowsNewStore,
@@ -49,22 +54,14 @@ public final class BackupWriter {
     this.earlier = List.copyOf(earlier);
     this.allowsNewStore = allowsNewStore;
     this.progress = progress;
-    if (!isFull) {
-      Map<String, BackupTarget.Item> chunks = repository.chunks();
-      earlier.stream()
-          .flatMap(backup -> backup.manifest().files().stream())
-          .filter(file -> !file.id().isEmpty() && isStored(file, chunks))
-          .forEach(file -> reusable.put(file.id(), file));
+    this.stored = stored;
+    if (!isFull && !earlier.isEmpty()) { // a table that the last backup lacks does not return
+      for (StoreFile file : earlier.get(earlier.size() - 1).manifest().files()) {
+        if (!file.id().isEmpty() && stored.isRestorable(file)) {
+          reusable.put(file.id(), file);
+        }
+      }
     }
-  }
-
-  private static boolean isStored(StoreFile file, Map<String, BackupTarget.Item> chunks) {
-    long size = 0;
-    for (String digest : file.chunks()) {
-      BackupTarget.Item chunk = chunks.get(digest);
-      size += chunk == null ? 0 : chunk.size();
-    }
-    return size == file.size();
   }
 
   /** Returns the IDs of the files that the node need not send. */
@@ -96,22 +93,42 @@ public final class BackupWriter {
       List<String> chunks = known == null ? copy(response, file.size()) : known.chunks();
       files.add(new StoreFile(file.name(), file.size(), file.id(), chunks));
     }
-    Map<String, BackupTarget.Item> stored = repository.chunks();
-    if (!files.stream().allMatch(file -> isStored(file, stored))) {
-      throw new DefraException(
-          ErrorCode.BUSY, "files were deleted from the target during the backup: repeat it");
-    }
     BackupKeys keys =
         passphrase == null || header.keys().isEmpty()
             ? sent.keys()
             : BackupKeys.seal(header.keys(), passphrase, random);
-    BackupManifest manifest = sent.with(keys, files);
+    BackupManifest manifest = sent.with(keys, abandoned(header), files);
+    stored.listAgain();
+    if (!stored.isRestorable(manifest)) {
+      throw new DefraException(
+          ErrorCode.BUSY,
+          "files were deleted from the target or archived during the backup: repeat it");
+    }
     byte[] content = manifest.write(new JsonWriter()).toBytes();
     TreeMap<Integer, String> names = repository.names();
-    int number = names.isEmpty() ? 1 : names.lastKey() + 1;
+    int number = Math.max(names.isEmpty() ? 0 : names.lastKey(), repository.checkHidden()) + 1;
     String name = BackupRepository.manifestName(number, content);
     put(name, content);
     return new Backup(number, name, manifest);
+  }
+
+  /**
+   * Returns the backups that are ahead of a store that has gone back, now or before an earlier
+   * backup. What another copy has abandoned does not count if this store has recorded it.
+   */
+  private List<Integer> abandoned(BackupHeader header) {
+    BackupManifest sent = header.manifest();
+    List<Backup> own = earlier.stream().filter(it -> it.manifest().isOfSameStore(sent)).toList();
+    Set<Integer> known =
+        own.stream().flatMap(it -> it.manifest().abandoned().stream()).collect(Collectors.toSet());
+    return own.stream()
+        .filter(
+            it ->
+                (known.contains(it.number())
+                        && !header.backups().times().contains(it.manifest().time()))
+                    || header.abandons(it.manifest()))
+        .map(Backup::number)
+        .toList();
   }
 
   /** Rejects a second node, whose backups would displace those of the first under a keep rule. */
@@ -157,6 +174,7 @@ public final class BackupWriter {
       fill(chunk, response);
       String digest = BackupRepository.digest(chunk);
       put(BackupRepository.chunkName(digest), chunk);
+      stored.noteWritten(digest);
       digests.add(digest);
     }
     return digests;

@@ -113,11 +113,12 @@ public final class FolderTarget implements BackupTarget {
   }
 
   @Override
-  public void delete(String name) throws IOException {
+  public boolean delete(String name) throws IOException {
     Path file = root.resolve(name);
     if (Files.deleteIfExists(file)) {
       FileSync.sync(Objects.requireNonNull(file.getParent()));
     }
+    return true;
   }
 
   @Override

@@ -7,19 +7,23 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Deletes old backups of one store from a target. A backup stays if either limit keeps it. Backups
- * of other stores always stay, and do not count.
+ * that the store does not continue always stay, and damaged backups do not count.
  *
  * @param count the number of the newest backups that stay, at least 1
  * @param age backups that are younger stay
+ * @param hasOtherPassphrase whether the passphrase of the new backup fails to open included keys
  */
-public record KeepRule(int count, Duration age) {
+public record KeepRule(int count, Duration age, Predicate<BackupKeys> hasOtherPassphrase) {
   /** A younger chunk without a manifest may belong to a backup that is being written. */
   private static final Duration ORPHAN_AGE = Duration.ofDays(1);
 
@@ -33,10 +37,16 @@ public record KeepRule(int count, Duration age) {
    * Deletes the other backups, and then the chunks that no backup needs.
    *
    * @param newest the backup that was just made, which determines the store
+   * @param warnings receives the reason for each exception to the limits
    * @return the numbers of the deleted backups
    * @throws DefraException CORRUPT if a manifest is damaged, because its chunks are unknown
    */
-  public List<Integer> apply(BackupRepository repository, BackupManifest newest, Instant now)
+  public List<Integer> apply(
+      BackupRepository repository,
+      StoredChunks stored,
+      BackupManifest newest,
+      Instant now,
+      Consumer<String> warnings)
       throws IOException {
     List<Backup> backups =
         repository.all(
@@ -49,15 +59,15 @@ public record KeepRule(int count, Duration age) {
     List<Integer> deleted = new ArrayList<>();
     Set<String> needed = new HashSet<>();
     Set<String> released = new HashSet<>();
-    List<Backup> own = backups.stream().filter(it -> it.manifest().isOfSameStore(newest)).toList();
-    List<Backup> surplus = own.subList(0, Math.max(0, own.size() - count));
+    Set<Integer> surplus = surplus(backups, stored, newest, now, warnings);
     for (Backup backup : backups) {
-      boolean stays =
-          surplus.stream().noneMatch(it -> it.number() == backup.number())
-              || (!age.isZero() && backup.manifest().time().isAfter(now.minus(age)));
-      backup.manifest().files().forEach(file -> (stays ? needed : released).addAll(file.chunks()));
-      if (!stays) {
-        repository.target().delete(backup.name());
+      boolean isDeleted =
+          surplus.contains(backup.number()) && repository.target().delete(backup.name());
+      backup
+          .manifest()
+          .files()
+          .forEach(file -> (isDeleted ? released : needed).addAll(file.chunks()));
+      if (isDeleted) {
         deleted.add(backup.number());
       }
     }
@@ -68,5 +78,64 @@ public record KeepRule(int count, Duration age) {
       }
     }
     return deleted;
+  }
+
+  private Set<Integer> surplus(
+      List<Backup> backups,
+      StoredChunks stored,
+      BackupManifest newest,
+      Instant now,
+      Consumer<String> warnings)
+      throws IOException {
+    List<Backup> own = new ArrayList<>(backups);
+    own.removeIf(
+        it -> !it.manifest().isOfSameStore(newest) || newest.abandoned().contains(it.number()));
+    if (own.size() <= count) {
+      return Set.of();
+    }
+    Collections.reverse(own);
+    Set<Integer> surplus = new HashSet<>();
+    int kept = 0;
+    boolean hasKeys = false;
+    for (Backup backup : own) {
+      BackupManifest manifest = backup.manifest();
+      boolean isLastWithKeys = !hasKeys && manifest.keys().areIncluded();
+      boolean isYoung = !age.isZero() && manifest.time().isAfter(now.minus(age));
+      if (kept >= count && !isLastWithKeys) {
+        if (!isYoung) {
+          surplus.add(backup.number());
+        }
+      } else if (!stored.isRestorable(manifest)) {
+        warnings.accept(
+            "backup "
+                + backup.number()
+                + " has missing, damaged or archived files, so it does not count for --keep");
+      } else {
+        if (kept >= count && !isYoung) {
+          warnings.accept(
+              "backup "
+                  + backup.number()
+                  + " stays, because no newer backup includes the keys: use --include-keys, or delete its file");
+        }
+        kept++;
+        hasKeys |= isLastWithKeys;
+      }
+    }
+    own.stream()
+        .filter(
+            it ->
+                surplus.contains(it.number())
+                    && it.manifest().keys().areIncluded()
+                    && hasOtherPassphrase.test(it.manifest().keys()))
+        .toList()
+        .forEach(
+            other -> {
+              surplus.remove(other.number());
+              warnings.accept(
+                  "backup "
+                      + other.number()
+                      + " stays, because it has another passphrase. Delete its file when you have made sure that you have kept the new passphrase");
+            });
+    return surplus;
   }
 }

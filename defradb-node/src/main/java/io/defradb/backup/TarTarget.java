@@ -117,7 +117,7 @@ public final class TarTarget implements BackupTarget {
   }
 
   @Override
-  public void delete(String name) throws IOException {
+  public boolean delete(String name) throws IOException {
     throw new IOException("nothing can be deleted from a stream");
   }
 

@@ -1,6 +1,9 @@
 package io.defradb.http;
 
 import io.defradb.error.DefraException;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Records who has sent which HTTP request. Safe for use by many threads. */
 @FunctionalInterface
@@ -11,6 +14,11 @@ public interface Auditor {
   /** Begins the entry of a request. */
   Entry begin(RequestSummary request);
 
+  /** Returns false while requests are rejected because they cannot be recorded. */
+  default boolean isWritable() {
+    return true;
+  }
+
   /** The record of one request. For one thread at a time. */
   interface Entry {
     Entry NONE = new Entry() {};
@@ -19,6 +27,12 @@ public interface Auditor {
     default Credentials identify(Credentials caller) {
       return caller;
     }
+
+    /** Notes the ID of the API key that the caller has sent; {@code null} = none. */
+    default void noteKey(@Nullable String id) {}
+
+    /** Notes what an administrative request concerns. */
+    default void noteArguments(Map<String, List<String>> query, byte[] body) {}
 
     /** Notes that the credentials were wrong or not checked. */
     default void noteFailedLogin(String reason) {}

@@ -11,9 +11,15 @@ import org.jspecify.annotations.Nullable;
  * @param validFor the time until the caller's token expires; {@code null} = never
  * @param login the kind of login, as the audit log shows it; empty = none
  * @param isCurrent returns whether the login still holds with the same rights
+ * @param isUnrevoked returns whether the login has at least these rights; equal for requests with
+ *     equal rights
  */
 public record Credentials(
-    Principal principal, @Nullable Duration validFor, String login, BooleanSupplier isCurrent) {
+    Principal principal,
+    @Nullable Duration validFor,
+    String login,
+    BooleanSupplier isCurrent,
+    BooleanSupplier isUnrevoked) {
   public static final Credentials ANONYMOUS =
       new Credentials(Principal.ANONYMOUS, null, "", () -> true);
 
@@ -22,7 +28,13 @@ public record Credentials(
     this(principal, validFor, "token", () -> true);
   }
 
+  /** Creates credentials whose rights cannot grow. */
+  public Credentials(
+      Principal principal, @Nullable Duration validFor, String login, BooleanSupplier isCurrent) {
+    this(principal, validFor, login, isCurrent, isCurrent);
+  }
+
   public Credentials with(Principal other) {
-    return new Credentials(other, validFor, login, isCurrent);
+    return new Credentials(other, validFor, login, isCurrent, isUnrevoked);
   }
 }

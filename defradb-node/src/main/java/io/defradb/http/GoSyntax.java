@@ -26,7 +26,7 @@ final class GoSyntax {
       default ->
           throw new DefraException(
               ErrorCode.INVALID_ARGUMENT,
-              "strconv.ParseBool: parsing \"" + text + "\": invalid syntax");
+              "strconv.ParseBool: parsing \"" + text + "\": invalid syntax; give true or false");
     };
   }
 }

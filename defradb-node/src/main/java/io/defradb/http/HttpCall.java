@@ -36,7 +36,8 @@ public final class HttpCall {
    * The received request.
    *
    * @param query all values of every parameter, decoded
-   * @param isLocal whether the connection comes from the node's machine
+   * @param isLocal whether the client is on the node's machine, without a proxy
+   * @param isConfidential whether the response crosses no network unencrypted
    */
   @SuppressWarnings("ArrayRecordComponent") // passed on, never compared
   public record Request(
@@ -45,7 +46,8 @@ public final class HttpCall {
       Map<String, List<String>> query,
       Function<String, @Nullable String> headers,
       byte[] body,
-      boolean isLocal) {}
+      boolean isLocal,
+      boolean isConfidential) {}
 
   /**
    * Creates the call of an admitted request.
@@ -127,9 +129,14 @@ public final class HttpCall {
     return JsonBody.DECODER.read(bodyJson(), shape);
   }
 
-  /** Returns whether the connection comes from the node's machine, possibly from a proxy. */
+  /** Returns whether the client is on the node's machine, without a proxy. */
   public boolean isLocal() {
     return request.isLocal;
+  }
+
+  /** Returns whether the response crosses no network unencrypted. */
+  public boolean isConfidential() {
+    return request.isConfidential;
   }
 
   public Principal principal() {

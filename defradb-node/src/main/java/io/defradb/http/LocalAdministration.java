@@ -1,17 +1,12 @@
 package io.defradb.http;
 
 import io.defradb.acp.NodeAccess;
-import java.util.List;
 
 /**
  * Guards the operations that must not be open by default. Node access control applies whatever its
  * scope is. While it is not enabled, only programs on the node's machine are allowed.
  */
 public final class LocalAdministration {
-  /** Browsers and proxies send these headers; they act for a caller that may be anywhere. */
-  private static final List<String> INTERMEDIARY_HEADERS =
-      List.of("Origin", "Forwarded", "Via", "X-Forwarded-For", "X-Real-IP");
-
   private LocalAdministration() {}
 
   /**
@@ -27,8 +22,7 @@ public final class LocalAdministration {
               access.require(call.principal(), permission);
               return access.status() == NodeAccess.Status.ENABLED;
             });
-    return isAdministrator
-        || (call.isLocal()
-            && INTERMEDIARY_HEADERS.stream().allMatch(it -> call.header(it) == null));
+    // A web page acts for a caller that may be anywhere.
+    return isAdministrator || (call.isLocal() && call.header("Origin") == null);
   }
 }

@@ -43,4 +43,14 @@ public interface LoginCheck {
   default String nodeDid() {
     return "";
   }
+
+  /** Returns the ID of the API key in an attempt, without verifying it; {@code null} = none. */
+  default @Nullable String keyId(Attempt attempt) {
+    return null;
+  }
+
+  /** Returns whether the headers from an address say truly whose request it forwards. */
+  default boolean isTrustedProxy(InetAddress address) {
+    return false;
+  }
 }

@@ -3,7 +3,7 @@ package io.defradb.http;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
-/** Rejects a login whose credentials are not known to be wrong. */
+/** Rejects a login with a status and a message of its own. */
 public final class LoginException extends DefraException {
   private static final long serialVersionUID = 1L;
 
@@ -25,7 +25,7 @@ public final class LoginException extends DefraException {
         user);
   }
 
-  /** Rejects an attempt without checking it, because too many have failed. */
+  /** Rejects wrong credentials after too many attempts have failed. */
   public static LoginException tooManyFailures() {
     return new LoginException(
         ErrorCode.BUSY, "too many failed logins from this address, try again in a minute", 429, "");

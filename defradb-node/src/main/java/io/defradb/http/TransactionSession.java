@@ -1,5 +1,6 @@
 package io.defradb.http;
 
+import io.defradb.acp.CollectionRights;
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
@@ -10,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,9 @@ public final class TransactionSession {
   private final Principal opener;
   private final LongSupplier nanoClock;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
-  private final Map<UsedPermission, Runnable> commitChecks = new ConcurrentHashMap<>();
+  private final Map<Object, Runnable> commitChecks = new ConcurrentHashMap<>();
+  private volatile CollectionRights openerRights = CollectionRights.ALL; // at its last request
+
   private @Nullable Transaction transaction; // null after close
   private boolean isBusy;
   private boolean isInvalidated;
@@ -121,11 +125,39 @@ public final class TransactionSession {
    * @throws DefraException INVALID_REQUEST if too many callers share the transaction
    */
   public void checkAtCommit(Principal caller, Permission permission, Runnable check) {
-    var used = new UsedPermission(caller, permission);
+    addCheck(new UsedPermission(caller, permission), check);
+  }
+
+  /**
+   * Makes the commit fail if a caller of this transaction has lost its key or a part of its roles.
+   * Only a newer token shows that an OIDC provider has removed a role.
+   */
+  public void checkAtCommit(Credentials caller) {
+    if (isReadOnly) {
+      return;
+    }
+    Principal principal = caller.principal();
+    BooleanSupplier isUnrevoked = caller.isUnrevoked();
+    addCheck(
+        isUnrevoked,
+        () -> {
+          if (!isUnrevoked.getAsBoolean() || !principal.rights().isWithin(openerRights)) {
+            invalidate();
+            throw new DefraException(
+                ErrorCode.FORBIDDEN,
+                "transaction discarded: rights of its caller were revoked while it was open");
+          }
+        });
+    if (!opener.isAnonymous()) {
+      openerRights = principal.rights();
+    }
+  }
+
+  private void addCheck(Object used, Runnable check) {
     if (commitChecks.size() >= COMMIT_CHECKS_MAX && !commitChecks.containsKey(used)) {
       throw new DefraException(
           ErrorCode.INVALID_REQUEST,
-          "too many identities administer the node in this transaction: open another one");
+          "too many identities administer the node or write in this transaction: open another one");
     }
     commitChecks.putIfAbsent(used, check);
   }
@@ -139,6 +171,7 @@ public final class TransactionSession {
     }
     commitChecks.values().forEach(Runnable::run);
     try {
+      transaction().stampEnd();
       transaction().commit();
     } catch (DefraException failure) {
       if (failure.code() == ErrorCode.TXN_CONFLICT) {

@@ -20,6 +20,7 @@ import io.defradb.http.TransactionSessions;
 import io.defradb.http.endpoint.backup.BackupPaths;
 import io.defradb.http.endpoint.backup.Transfers;
 import io.defradb.http.endpoint.node.NodeControl;
+import io.defradb.http.login.LoginStore;
 import io.defradb.identity.Identity;
 import io.defradb.replication.Replication;
 import io.defradb.storage.KeyValueStore;
@@ -31,6 +32,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +56,9 @@ final class DatabaseServices implements AutoCloseable {
       InstantSource clock,
       SecureRandom random) {
     this.engine = engine;
+    if (!config.store().isInMemory()) {
+      engine.erasures().processor().waitFor(new FolderCopies(config));
+    }
     engine.database().signWholeCommits(config.keys().signsWholeCommits());
     NodeAccessSetup.run(engine.database(), config.acp());
     this.sessions =
@@ -172,6 +177,15 @@ final class DatabaseServices implements AutoCloseable {
   /** Returns the registered consumers of the change feed. */
   List<FeedConsumer> consumers() {
     return httpApiFactory.feed().consumers();
+  }
+
+  /** Returns whether an administrator has defined roles. */
+  boolean hasRoles() {
+    try (Transaction transaction = engine.database().begin(true)) {
+      return !new LoginStore(transaction.local(), Map.of(), InstantSource.system())
+          .roleNames()
+          .isEmpty();
+    }
   }
 
   NodeAccess.Status nodeAccess() {

@@ -157,7 +157,9 @@ public final class DefraNode implements AutoCloseable {
     try {
       var random = new SecureRandom();
       NodeKeys keys = keys(config, files, random);
-      node = new DefraNode(config, keys, done(files), random, stats, memory);
+      KeyValueStore store = done(files);
+      awaitBinding(httpServer, store);
+      node = new DefraNode(config, keys, store, random, stats, memory);
     } catch (RuntimeException | Error failure) {
       closeWhenDone(httpServer);
       throw failure;
@@ -195,6 +197,16 @@ public final class DefraNode implements AutoCloseable {
       return NodeKeys.open(config, random);
     } catch (RuntimeException | Error failure) {
       closeWhenDone(files);
+      throw failure;
+    }
+  }
+
+  /** Waits for the address, so that a start which cannot get it stores no owner. */
+  private static void awaitBinding(Future<HttpServer> server, KeyValueStore files) {
+    try {
+      done(server);
+    } catch (RuntimeException | Error failure) {
+      files.close();
       throw failure;
     }
   }
@@ -331,6 +343,10 @@ public final class DefraNode implements AutoCloseable {
         .log("Providing HTTP API at " + url);
     LOG.info("Providing GraphQL endpoint at {}/api/v0/graphql", url);
     exposure.warnings().forEach(LOG::warn);
+    if (!config.api().logins().isRequired() && databaseServices.hasRoles()) {
+      LOG.warn(
+          "The node has roles, but they restrict nobody, and anonymous callers are served: set api.require-auth in config.yaml");
+    }
     scheduleWarmUp(peers());
   }
 
@@ -529,6 +545,11 @@ public final class DefraNode implements AutoCloseable {
     @Override
     public Optional<ErrorCode> storeFailure() {
       return databaseServices.store().failure().map(DefraException::code);
+    }
+
+    @Override
+    public boolean isAuditWritable() {
+      return auditor.isWritable();
     }
 
     @Override

@@ -180,7 +180,7 @@ record HttpApiFactory(
     endpoints.addAll(BlockEndpoints.all());
     endpoints.addAll(ViewEndpoints.all(editor, views, runner));
     endpoints.addAll(LensEndpoints.all(editor, lenses));
-    endpoints.addAll(AcpEndpoints.all());
+    endpoints.addAll(AcpEndpoints.all(callers.logins().isRequired()));
     endpoints.addAll(LoginEndpoints.all(callers.logins(), clock, callers.random()));
     endpoints.addAll(new ActivityEndpoints(sessions, requests).all());
     endpoints.addAll(replication == null ? P2pEndpoints.disabled() : P2pEndpoints.all(replication));

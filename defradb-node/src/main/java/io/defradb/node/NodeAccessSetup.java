@@ -23,6 +23,13 @@ final class NodeAccessSetup {
   static void run(Database database, NodeConfig.Acp config) {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
       NodeAccess access = transaction.nodeAccess();
+      Identity given = config.identity();
+      String owner = access.owner();
+      if (config.isNodeEnabled() && given != null && owner != null && !owner.equals(given.did())) {
+        LOG.warn(
+            "The identity of this start is not the owner of the node, which stays {}. To replace the owner, run `defradb client acp node set-owner`",
+            owner);
+      }
       switch (access.status()) {
         case NOT_CONFIGURED -> configure(transaction, config);
         case ENABLED ->

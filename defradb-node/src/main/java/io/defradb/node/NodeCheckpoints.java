@@ -6,8 +6,12 @@ import io.defradb.acp.Principal;
 import io.defradb.backup.BackupHeader;
 import io.defradb.backup.BackupKeys;
 import io.defradb.backup.BackupManifest;
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.FeedOrigins;
 import io.defradb.db.log.LogReader;
+import io.defradb.db.restore.BackupTimes;
+import io.defradb.db.restore.HistoryGap;
 import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -48,8 +52,8 @@ final class NodeCheckpoints implements CheckpointSource {
   }
 
   @Override
-  public Copy take(Principal caller, boolean withKeys, boolean isLocal) {
-    requireAllowed(caller, withKeys, isLocal);
+  public Copy take(Principal caller, boolean withKeys, boolean isConfidential) {
+    requireAllowed(caller, withKeys, isConfidential);
     if (!open.tryAcquire()) {
       throw new DefraException(ErrorCode.BUSY, "too many backups are running", "Max", OPEN_MAX);
     }
@@ -57,12 +61,13 @@ final class NodeCheckpoints implements CheckpointSource {
     try {
       SortedMap<String, Bytes> keys = keys();
       Instant time = clock.instant();
+      boolean isRecorded = record(time);
       checkpoint = engine.store().checkpoint();
       if (!keys.equals(keys())) {
         throw new DefraException(ErrorCode.BUSY, "the keys changed during the backup: repeat it");
       }
-      var header =
-          new BackupHeader(manifest(checkpoint, time, keys), withKeys ? keys : new TreeMap<>());
+      BackupHeader header =
+          header(manifest(checkpoint, time, isRecorded, keys), withKeys ? keys : new TreeMap<>());
       return new Taken(header, checkpoint, open);
     } catch (RuntimeException | Error failure) {
       if (checkpoint != null) {
@@ -77,7 +82,7 @@ final class NodeCheckpoints implements CheckpointSource {
    * Rejects a caller who could read more from a copy than from the node. A node without access
    * control has no administrators, so there only the node's identity gets protected data and keys.
    */
-  private void requireAllowed(Principal caller, boolean withKeys, boolean isLocal) {
+  private void requireAllowed(Principal caller, boolean withKeys, boolean isConfidential) {
     try (Transaction transaction = engine.database().begin(true)) {
       NodeAccess access = transaction.nodeAccess();
       access.require(caller, Permission.BACKUP_EXPORT);
@@ -92,9 +97,31 @@ final class NodeCheckpoints implements CheckpointSource {
                 + " node's own identity: run the command with its --rootdir and keyring secret");
       }
     }
-    if (withKeys && !isLocal && config.api().tls() == null) {
+    if (withKeys && !isConfidential) {
       throw new DefraException(
-          ErrorCode.FORBIDDEN, "keys are sent to another machine only with TLS: start with --tls");
+          ErrorCode.FORBIDDEN,
+          "keys are sent to another machine only with TLS: start with --tls. A proxy must use TLS too, send X-Forwarded-Proto, and be in --trusted-proxies");
+    }
+  }
+
+  /** Returns false if the store rejects writes, because it then needs its backup most. */
+  private boolean record(Instant time) {
+    try {
+      ConflictRetry.OWN.commit(
+          engine.database(), transaction -> BackupTimes.add(transaction.local(), time));
+      return true;
+    } catch (DefraException rejected) {
+      return false;
+    }
+  }
+
+  private BackupHeader header(BackupManifest manifest, SortedMap<String, Bytes> keys) {
+    try (Transaction transaction = engine.database().begin(true)) {
+      return new BackupHeader(
+          manifest,
+          keys,
+          FeedOrigins.read(transaction.local()),
+          BackupTimes.read(transaction.local()));
     }
   }
 
@@ -110,17 +137,19 @@ final class NodeCheckpoints implements CheckpointSource {
   }
 
   private BackupManifest manifest(
-      StoreCheckpoint checkpoint, Instant time, Map<String, Bytes> keys) {
+      StoreCheckpoint checkpoint, Instant time, boolean isRecorded, Map<String, Bytes> keys) {
     return new BackupManifest(
         time,
+        isRecorded,
         engine.feedState().storeId(),
         engine.feedState().feedId(),
         checkpoint.read(snapshot -> new LogReader(snapshot).newestSeq()),
         FormatFile.read(config.store().directory()),
         config.store().isEncrypted() && !keys.isEmpty(),
         BackupKeys.of(keys),
-        SettingsCopy.withoutSecrets(
-            config.rootDirectory().resolve("config.yaml"), config.api().logins().isRequired()),
+        SettingsCopy.of(config),
+        engine.database().read(transaction -> HistoryGap.all(transaction.local())),
+        List.of(),
         checkpoint.parts().stream()
             .map(
                 part ->

@@ -2,36 +2,48 @@ package io.defradb.node;
 
 import io.defradb.acp.Principal;
 import io.defradb.backup.BackupManifest;
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.PeerRecords;
+import io.defradb.db.erasure.RestoredOrders;
 import io.defradb.db.feed.FeedOrigins;
 import io.defradb.db.feed.FeedState;
+import io.defradb.db.ingest.SourceOffsetStore;
+import io.defradb.db.restore.HistoryGap;
 import io.defradb.db.restore.RestorePoint;
+import io.defradb.db.restore.RestoredPolicies;
+import io.defradb.db.restore.RestoredRelationships;
 import io.defradb.db.restore.Rollback;
+import io.defradb.db.restore.UnreachablePointException;
+import io.defradb.db.verify.Observer;
+import io.defradb.db.verify.Verifier;
 import io.defradb.engine.EngineSettings;
 import io.defradb.engine.StoppedDatabase;
 import io.defradb.engine.StoreLocation;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.fleet.state.FleetStore;
 import io.defradb.graphql.execution.JsonFilters;
+import io.defradb.http.login.RestoredLogins;
 import io.defradb.multiformats.Bytes;
-import io.defradb.storage.ColumnFamily;
-import io.defradb.storage.Cursor;
-import io.defradb.storage.KeyRange;
+import io.defradb.replication.job.replicator.RestoredReplicators;
 import io.defradb.storage.KeyValueStore;
-import io.defradb.storage.Snapshot;
 import io.defradb.storage.rocksdb.StoreFolder;
 import io.defradb.storage.sealed.KeyRotation;
 import io.defradb.storage.sealed.SealedStore;
 import io.defradb.v019.policy.PolicyText;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +53,7 @@ import org.jspecify.annotations.Nullable;
 public final class RestoredStore implements AutoCloseable {
   private final BackupManifest manifest;
   private final StoppedDatabase stopped;
+  private final InstantSource clock = InstantSource.system();
 
   /**
    * Opens the folder that {@link io.defradb.backup.BackupRepository#extract} has written.
@@ -66,7 +79,7 @@ public final class RestoredStore implements AutoCloseable {
             JsonFilters::parse,
             () -> {});
     this.manifest = manifest;
-    this.stopped = StoppedDatabase.open(settings, InstantSource.system(), new SecureRandom());
+    this.stopped = StoppedDatabase.open(settings, clock, new SecureRandom());
     long seq = stopped.database().lastSeq();
     if (seq != manifest.seq()) {
       stopped.close();
@@ -80,22 +93,11 @@ public final class RestoredStore implements AutoCloseable {
     return stopped.database();
   }
 
-  /**
-   * Reads and decrypts every entry, which checks the checksums of all tables.
-   *
-   * @param progress receives the size of each entry
-   * @throws DefraException CORRUPT, DECRYPTION_FAILED
-   */
-  public void readAll(LongConsumer progress) {
-    try (Snapshot snapshot = stopped.store().snapshot()) {
-      for (ColumnFamily column : StoreLocation.COLUMNS) {
-        try (Cursor cursor = snapshot.cursor(column, KeyRange.ALL, false)) {
-          while (cursor.next()) {
-            progress.accept((long) cursor.key().length + cursor.value().length);
-          }
-        }
-      }
-    }
+  /** Checks what {@code defradb verify} checks, and decrypts every entry. */
+  public void verify(Observer observer) {
+    var verifier = new Verifier(observer, 0);
+    verifier.checkFiles(stopped.store());
+    verifier.checkContent(stopped.database());
   }
 
   /**
@@ -115,22 +117,154 @@ public final class RestoredStore implements AutoCloseable {
     return counts;
   }
 
+  /** Gives the store a new change feed, because its next sequence numbers may have been used. */
+  public void renewFeed() {
+    ConflictRetry.OWN.commit(
+        database(),
+        transaction -> {
+          FeedOrigins.add(transaction.local(), manifest.feedId(), manifest.seq());
+          noteGap(transaction, manifest.time());
+          new PeerRecords(transaction.local()).setRestored(true);
+        });
+    stopped.store().write(FeedState.renewal(manifest.store()), KeyValueStore.Durability.SYNC);
+  }
+
+  private void noteGap(Transaction transaction, Instant from) {
+    new HistoryGap(from, clock.instant(), manifest.feedId()).store(transaction.local());
+  }
+
   /**
-   * Gives the store a new change feed, because its next sequence numbers may have been used, and
-   * returns the last number of the old feed that it keeps.
-   *
-   * @param point where the documents are taken back to; {@code null} = nothing is undone
+   * Takes documents, types and rights back to a point, after {@link #renewFeed}. See {@link
+   * Rollback#run}.
    */
-  public long prepare(@Nullable RestorePoint point) {
+  public Rollback.Result rollBack(RestorePoint point, boolean isInexactAccepted) {
+    List<String> differences = new ArrayList<>();
+    Instant time;
     try (Transaction transaction = database().begin(false)) {
-      FeedOrigins.add(transaction.local(), manifest.feedId(), manifest.seq());
-      new PeerRecords(transaction.local()).setRestored(true);
+      time = point.latest(transaction.log());
+      var logins = new RestoredLogins(transaction, clock);
+      if (!logins.undoAfter(time)) {
+        differences.add("roles have changed too often since then");
+        if (!isInexactAccepted) {
+          throw new UnreachablePointException(differences, true);
+        }
+      }
+      logins
+          .ended()
+          .forEach(right -> differences.add("removed, because it was granted later: " + right));
+
+      SourceOffsetStore.list(transaction.local(), null).stream()
+          .filter(position -> position.time().isAfter(time))
+          .map(position -> position.partition().sink())
+          .distinct()
+          .forEach(
+              sink ->
+                  differences.add(
+                      "the sink "
+                          + sink
+                          + " keeps its later position, and does not send the undone records again unless you reset its offsets"));
       transaction.commit();
     }
-    long seq = point == null ? manifest.seq() : Rollback.run(stopped.database(), point);
-    stopped.store().write(FeedState.renewal(manifest.store()), KeyValueStore.Durability.SYNC);
+    Rollback.Result result = Rollback.run(stopped.database(), point, isInexactAccepted);
+    differences.addAll(0, result.differences());
+    if (result.seq() < manifest.seq()) {
+      ConflictRetry.OWN.commit(database(), transaction -> noteGap(transaction, time));
+    }
+    return new Rollback.Result(result.seq(), differences);
+  }
+
+  /**
+   * Applies the revocations and erasures that a newer backup of this store knows, and describes
+   * them.
+   */
+  public List<String> restrictTo(RestoredStore newer) {
+    try (Transaction later = newer.database().begin(true)) {
+      List<String> ended = endRights(later, Instant.MAX);
+      try (Transaction transaction = database().begin(false)) {
+        var logins = new RestoredLogins(transaction, clock);
+        logins.adoptOwner(later.nodeAccess());
+        new PeerRecords(transaction.local()).limitTrustTo(new PeerRecords(later.local()));
+        transaction.commit();
+        logins.ended().forEach(right -> ended.add("revoked: " + right));
+      }
+      var fleet = new FleetStore(database());
+      if (!fleet.isMember()) {
+        RestoredPolicies.removeChanged(database(), later)
+            .forEach(
+                name ->
+                    ended.add(
+                        "removed, because it was changed later: the retention policy of "
+                            + name
+                            + ". Set it again if it is needed"));
+        RestoredReplicators.restrict(database(), later).forEach(it -> ended.add("removed: " + it));
+      } else if (fleet.adopt(new FleetStore(newer.database()))) {
+        ended.add("adopted: the fleet's later members, revocations, hubs, labels and description");
+      }
+      return ended;
+    }
+  }
+
+  /**
+   * Applies the erasures of a backup that this store does not continue, and its revocations of the
+   * rights that are older than their separation. Describes them.
+   */
+  public List<String> restrictToAbandoned(RestoredStore abandoned) {
+    try (Transaction other = abandoned.database().begin(true)) {
+      List<String> ended = endRights(other, separation(abandoned.manifest));
+      if (new FleetStore(database()).adoptMembers(new FleetStore(abandoned.database()))) {
+        ended.add("adopted: members and revocations of the fleet");
+      }
+      return ended;
+    }
+  }
+
+  /** Returns the time after which another copy has not seen the grants of this store. */
+  private Instant separation(BackupManifest other) {
+    List<Instant> times = new ArrayList<>(List.of(other.time()));
+    other.gaps().stream()
+        .filter(gap -> !manifest.gaps().contains(gap))
+        .map(HistoryGap::from)
+        .forEach(times::add);
+    manifest.gaps().stream()
+        .filter(gap -> !other.gaps().contains(gap))
+        .map(HistoryGap::to)
+        .forEach(times::add);
+    return Collections.min(times);
+  }
+
+  private List<String> endRights(Transaction later, Instant grantedUntil) {
+    List<String> ended = new ArrayList<>();
+    try (Transaction transaction = database().begin(false)) {
+      var logins = new RestoredLogins(transaction, clock);
+      logins.limitTo(later, grantedUntil);
+      new PeerRecords(transaction.local()).addKnownOf(new PeerRecords(later.local()));
+      transaction.commit();
+      logins.ended().forEach(right -> ended.add("revoked: " + right));
+    }
+    long relationships = new RestoredRelationships(database()).revokeAsIn(later, grantedUntil);
+    if (relationships > 0) {
+      ended.add("revoked: relationships to documents (" + relationships + ")");
+    }
+    int orders = RestoredOrders.copy(later, stopped.database());
+    if (orders > 0) {
+      ended.add(
+          "erased: the documents of later orders ("
+              + orders
+              + "). They leave the files when the node runs");
+    }
+    return ended;
+  }
+
+  /** Returns the DID of the node's owner; empty without node access control. */
+  public Optional<String> owner() {
+    try (Transaction transaction = database().begin(true)) {
+      return Optional.ofNullable(transaction.nodeAccess().owner());
+    }
+  }
+
+  /** Writes all changes into the store's tables. */
+  public void flush() {
     stopped.store().flush();
-    return seq;
   }
 
   /** Makes another key the only one that opens the store. The node encrypts the values again. */

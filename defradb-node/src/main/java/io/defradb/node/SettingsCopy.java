@@ -2,17 +2,25 @@ package io.defradb.node;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.http.acme.AcmeSettings;
+import io.defradb.http.audit.AuditSettings;
+import io.defradb.http.login.LoginSettings;
+import io.defradb.http.login.OidcSettings;
 import io.defradb.text.TextEncoding;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -22,17 +30,17 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
-/** Reads a node's configuration file for a backup. */
+/** Writes a node's configuration for a backup. */
 final class SettingsCopy {
   private SettingsCopy() {}
 
   /**
-   * Returns the YAML without comments and without settings whose names end with "secret".
-   *
-   * @param isLoginRequired adds that setting, which can come from a flag or a variable, so that a
-   *     restored node is not open
+   * Returns {@code config.yaml} without comments and without settings whose names end with
+   * "secret". The effective settings for access and audit follow, because they can come from flags,
+   * variables or a program.
    */
-  static String withoutSecrets(Path file, boolean isLoginRequired) {
+  static String of(NodeConfig config) {
+    Path file = config.rootDirectory().resolve("config.yaml");
     try {
       var yaml = new Yaml();
       Node parsed =
@@ -42,13 +50,17 @@ final class SettingsCopy {
               ? map
               : new MappingNode(Tag.MAP, new ArrayList<>(), FlowStyle.BLOCK);
       removeSecrets(root, Collections.newSetFromMap(new IdentityHashMap<>()));
-      if (isLoginRequired) {
-        root.getValue()
-            .add(new NodeTuple(yaml.represent("api.require-auth"), yaml.represent(true)));
-      }
-      if (root.getValue().isEmpty()) {
-        return "";
-      }
+      effective(config)
+          .forEach(
+              (key, value) ->
+                  root.getValue()
+                      .add(
+                          new NodeTuple(
+                              yaml.represent(key),
+                              yaml.represent(
+                                  value instanceof Path path
+                                      ? relative(config.rootDirectory(), path)
+                                      : value))));
       var text = new StringWriter();
       yaml.serialize(root, text);
       return text.toString();
@@ -56,6 +68,90 @@ final class SettingsCopy {
       throw new DefraException(
           ErrorCode.INVALID_CONFIG, "the configuration file cannot be read", "File", file);
     }
+  }
+
+  private static Map<String, Object> effective(NodeConfig config) {
+    NodeConfig.Api api = config.api();
+    Map<String, Object> values = new TreeMap<>();
+    addLogins(values, api.logins());
+    AuditSettings audit = api.audit();
+    values.put("api.audit.file", audit == null ? "" : audit.file());
+    values.put("api.audit.level", audit == null ? "admin" : word(audit.level()));
+    values.put("api.token-audiences", api.tokenAudiences());
+    values.put("api.allowed-hosts", api.allowedHosts());
+    values.put("api.allowed-origins", api.allowedOrigins());
+    values.put("api.backup-dir", Objects.<Object>requireNonNullElse(api.backupFolder(), ""));
+    values.put("api.consoledisabled", !api.hasConsole());
+    values.put("acp.document.type", config.acp().documentType());
+    values.put("acp.node.scope", word(config.acp().scope()));
+    values.put("net.p2pdisabled", !config.net().isEnabled());
+    if (config.net().isEnabled()) {
+      values.put("net.p2paddresses", config.net().addresses());
+      values.put("net.kms", config.net().hasKeyExchange() ? "pubsub" : "none");
+    }
+    if (config.store().durability() == NodeConfig.Durability.SYNC) {
+      values.put("datastore.durability", "sync");
+    }
+    if (!config.isDevelopment()) {
+      values.put("development", false);
+    }
+    if (api.port() != 0) {
+      values.put(
+          "api.address",
+          (api.host().contains(":") ? "[" + api.host() + "]" : api.host()) + ":" + api.port());
+    }
+    NodeConfig.Tls tls = api.tls();
+    if (tls != null) {
+      addTls(values, tls);
+    }
+    return values;
+  }
+
+  private static void addLogins(Map<String, Object> values, LoginSettings logins) {
+    Duration lifetime = logins.tokenLifetimeMax();
+    values.put("api.require-auth", logins.isRequired());
+    values.put(
+        "api.token-lifetime", lifetime.isZero() ? "0" : Math.max(1, lifetime.toSeconds()) + "s");
+    values.put(
+        "api.tls-client-ca", Objects.<Object>requireNonNullElse(logins.clientAuthorities(), ""));
+    values.put("api.trusted-proxies", logins.trustedProxies());
+    OidcSettings oidc = logins.oidc();
+    values.put("api.oidc.issuer", oidc == null ? "" : oidc.issuer());
+    values.put("api.oidc.audience", oidc == null ? "" : oidc.audience());
+    if (oidc != null) {
+      values.put("api.oidc.user-claim", oidc.userClaim());
+      values.put("api.oidc.roles-claim", oidc.rolesClaim());
+      values.put("api.oidc.ca-file", Objects.<Object>requireNonNullElse(oidc.trusted(), ""));
+    }
+  }
+
+  private static void addTls(Map<String, Object> values, NodeConfig.Tls tls) {
+    AcmeSettings acme = tls.acme();
+    if (acme == null) {
+      values.put("api.tls", true);
+      values.put("api.pubkeypath", tls.first());
+      values.put("api.privkeypath", tls.second());
+    } else {
+      values.put("api.acme.domains", acme.domains());
+      values.put("api.acme.accept-terms", true);
+      values.put("api.acme.email", acme.email());
+      values.put("api.acme.directory", acme.directory().toString());
+      values.put("api.acme.ca-file", Objects.<Object>requireNonNullElse(acme.trusted(), ""));
+    }
+  }
+
+  private static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  /**
+   * Returns a path below the root as a relative path, because a restored node can have another
+   * root.
+   */
+  private static String relative(Path root, Path file) {
+    Path base = root.toAbsolutePath().normalize();
+    Path path = file.toAbsolutePath().normalize();
+    return (path.startsWith(base) && !path.equals(base) ? base.relativize(path) : path).toString();
   }
 
   private static void removeSecrets(Node node, Set<Node> seen) {

@@ -288,7 +288,9 @@ public final class StoreRepair {
     return new Observer() {
       @Override
       public void found(Finding finding) {
-        action.accept(finding);
+        if (finding.kind() != Finding.Kind.RULE) { // only a write can correct that
+          action.accept(finding);
+        }
       }
 
       @Override

@@ -357,7 +357,7 @@ class CommandLineTest {
         "version --nope | unknown flag: --nope",
         "version --=x | bad flag syntax: --=x",
         "version --full=yes | invalid argument \"yes\" for \"--full\" flag: strconv.ParseBool:"
-            + " parsing \"yes\": invalid syntax",
+            + " parsing \"yes\": invalid syntax; give true or false",
         "version -z | unknown shorthand flag: 'z' in -z",
         "client query | request cannot be empty",
         "client query -v zz {x} | invalid character 'z' looking for beginning of value",
@@ -373,7 +373,7 @@ class CommandLineTest {
         "client index create -c U --fields a:UP | invalid order: expected ASC or DESC. Field: a:UP",
         "client index create -c U --fields a:b:c | invalid or malformed field description. Field:"
             + " a:b:c",
-        "client tx commit zz | strconv.ParseUint: parsing \"zz\": invalid syntax",
+        "client tx commit zz | strconv.ParseUint: parsing \"zz\": invalid syntax; give the ID that tx create has printed",
         "client backup export -f xml x | invalid export format",
         "client view add x | accepts between 2 and 3 arg(s), received 1",
         "client view add x y {\"x\":1} | invalid lens configuration: json: unknown field \"x\"",
@@ -415,7 +415,7 @@ class CommandLineTest {
     assertThat(taken.err()).endsWith("bind: address already in use\n");
     assertThat(kept).doesNotExist();
     assertThat(run("start").err()).isEqualTo("Error: missing keyring secret\n");
-    assertThat(kept).exists();
+    assertThat(kept).doesNotExist();
   }
 
   @Test
@@ -567,7 +567,8 @@ class CommandLineTest {
         .isEqualTo("Error: unknown command \"extra\" for \"defradb keyring list\"\n");
     assertThat(run("client", "query", "{a}", "-v", "[]").err())
         .isEqualTo(
-            "Error: json: cannot unmarshal array into Go value of type map[string]interface {}\n");
+            "Error: json: cannot unmarshal array into Go value of type map[string]interface {};"
+                + " give a JSON object\n");
     assertThat(run("client", "query", "{a}", "-v", "{a: 1}").err())
         .isEqualTo("Error: invalid character 'a' looking for beginning of object key string\n");
     assertThat(run("client", "index", "drop", "-n", "x").err())

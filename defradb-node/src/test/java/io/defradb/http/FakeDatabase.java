@@ -59,7 +59,7 @@ final class FakeDatabase {
                     check.set((Runnable) arguments[0]);
                     yield null;
                   }
-                  case "onWait" -> null;
+                  case "onWait", "stampEnd" -> null;
                   case "check" -> {
                     check.get().run();
                     yield null;

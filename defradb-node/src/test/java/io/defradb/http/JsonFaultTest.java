@@ -93,6 +93,8 @@ class JsonFaultTest {
   void givenAnExponentBeyondAnyNumber_whenParsed_thenItIsRefused() {
     assertThatThrownBy(() -> JsonBody.parse("{\"a\": 2e07370955161}"))
         .isInstanceOf(DefraException.class)
-        .hasMessage("json: cannot unmarshal number into Go value of type float64");
+        .hasMessage(
+            "json: cannot unmarshal number into Go value of type float64"
+                + "; give a JSON number in the range of a double");
   }
 }

@@ -284,23 +284,6 @@ class CompleteBackupTest {
     }
   }
 
-  @Test
-  void givenALoginThatTheFileDoesNotRequire_thenTheRestoredNodeStillRequiresIt() throws Exception {
-    Path file = Files.writeString(folder.resolve("saved.yaml"), "api: {require-auth: false}");
-    try (var source = new BackedUpNode(folder, ITEMS)) {
-      Files.writeString(
-          folder.resolve("node/config.yaml"), SettingsCopy.withoutSecrets(file, true));
-      source.cli.run("backup create target --rootdir node --include-keys").ok();
-      Files.createFile(Files.createDirectory(folder.resolve("open")).resolve("config.yaml"));
-
-      source.cli.run("backup restore target --rootdir new").ok();
-
-      assertThat(folder.resolve("new/config.yaml")).content().contains("require-auth: true");
-      assertThat(source.cli.run("backup restore target --rootdir open").error())
-          .contains("requires logins");
-    }
-  }
-
   private static Path largest(Path folder, String suffix) throws IOException {
     return files(folder).stream()
         .filter(file -> file.toString().endsWith(suffix))

@@ -5,6 +5,9 @@ import io.defradb.backup.BackupRepository;
 import io.defradb.backup.BackupRepository.Backup;
 import io.defradb.cli.command.CommandException;
 import io.defradb.db.restore.RestorePoint;
+import io.defradb.db.restore.UnreachablePointException;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.io.IOException;
 import java.time.DateTimeException;
 import java.time.OffsetDateTime;
@@ -37,20 +40,75 @@ final class BackupChoice {
    */
   static Backup choose(BackupRepository repository, int number, @Nullable RestorePoint point)
       throws IOException {
-    Backup newest = repository.get(number);
+    Backup newest;
+    try {
+      newest = repository.get(number);
+    } catch (DefraException failure) {
+      throw withAlternatives(failure, repository);
+    }
     if (point == null) {
       return newest;
     }
     BackupManifest last = newest.manifest();
     List<Backup> candidates = number == 0 ? repository.all(damage -> {}) : List.of(newest);
     return candidates.stream()
+        .filter(backup -> backup.manifest().isOfSameStore(last))
+        .filter(
+            backup ->
+                point instanceof RestorePoint.Time || !last.abandoned().contains(backup.number()))
         .filter(backup -> reaches(backup.manifest(), point, last.feedId()))
         .findFirst()
         .orElseThrow(
             () ->
                 new CommandException(
-                    "backup %s ends before that point, at seq %s and %s"
+                    "backup %s ends before that point, at seq %s and %s: omit --as-of to restore all of it"
                         .formatted(newest.number(), last.seq(), last.time())));
+  }
+
+  /** Adds the remedy to the failure of a damaged backup. */
+  static RuntimeException withAlternatives(DefraException failure, BackupRepository repository)
+      throws IOException {
+    return failure.code() == ErrorCode.CORRUPT && repository.names().size() > 1
+        ? new CommandException(
+            failure.getMessage()
+                + ". Choose another backup with --backup; `defradb backup list` shows them",
+            failure)
+        : failure;
+  }
+
+  /** Explains a rejected point, with the newest backup that ends before it. */
+  static CommandException explain(
+      UnreachablePointException failure,
+      BackupRepository repository,
+      Backup chosen,
+      RestorePoint point)
+      throws IOException {
+    List<Backup> earlier =
+        repository.all(damage -> {}).stream()
+            .filter(
+                it ->
+                    it.number() < chosen.number() && it.manifest().isOfSameStore(chosen.manifest()))
+            .toList();
+    String advice =
+        earlier.stream()
+            .filter(it -> reaches(it.manifest(), point, chosen.manifest().feedId()))
+            .findFirst()
+            .map(it -> "An earlier backup reaches that point: use --backup " + it.number())
+            .or(
+                () ->
+                    earlier.stream()
+                        .reduce((older, newer) -> newer)
+                        .map(
+                            it ->
+                                "Use --backup %d without --as-of for the state of %s, at seq %d"
+                                    .formatted(
+                                        it.number(), it.manifest().time(), it.manifest().seq())))
+            .orElse("The target has no earlier backup");
+    return new CommandException(
+        failure.getMessage()
+            + ". "
+            + advice
+            + (failure.allowsInexact() ? ". With --inexact, everything else is taken back" : ""));
   }
 
   private static boolean reaches(BackupManifest manifest, RestorePoint point, String feedId) {

@@ -4,6 +4,7 @@ import io.defradb.backup.BackupManifest;
 import io.defradb.backup.BackupRepository;
 import io.defradb.backup.BackupRepository.Backup;
 import io.defradb.backup.BackupTarget;
+import io.defradb.backup.StoredChunks;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
@@ -45,8 +46,18 @@ public final class BackupGroup {
     JsonWriter json = new JsonWriter().beginArray();
     List<DefraException> damages = new ArrayList<>();
     try (BackupTarget target = NamedTarget.of(call).forListing()) {
-      for (Backup backup : new BackupRepository(target).all(damages::add)) {
+      var repository = new BackupRepository(target);
+      repository.checkHidden();
+      List<Backup> backups = repository.all(damages::add);
+      var stored = new StoredChunks(repository);
+      for (Backup backup : backups) {
         describe(json, backup).endObject();
+        if (!stored.isComplete(backup.manifest())) {
+          call.warn(
+              "backup "
+                  + backup.number()
+                  + " has missing, truncated or archived files, and cannot be restored");
+        }
       }
     }
     print(call, json.endArray());

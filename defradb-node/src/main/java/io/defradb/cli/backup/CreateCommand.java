@@ -6,6 +6,7 @@ import io.defradb.backup.BackupRepository.Backup;
 import io.defradb.backup.BackupTarget;
 import io.defradb.backup.BackupWriter;
 import io.defradb.backup.KeepRule;
+import io.defradb.backup.StoredChunks;
 import io.defradb.cli.client.ClientGroup;
 import io.defradb.cli.client.NodeDownload;
 import io.defradb.cli.command.Call;
@@ -15,7 +16,6 @@ import io.defradb.cli.command.Flag;
 import io.defradb.cli.config.Secret;
 import io.defradb.cli.config.Settings;
 import io.defradb.document.JsonWriter;
-import io.defradb.identity.Identity;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The CLI command {@code defradb backup create}, which copies a running node to a target. */
 final class CreateCommand {
@@ -52,7 +53,7 @@ final class CreateCommand {
   private static void run(Call call) throws IOException {
     Settings settings = Settings.of(call);
     String passphrase = call.isOn("include-keys") ? passphrase(settings) : null;
-    KeepRule rule = keepRule(call);
+    KeepRule rule = keepRule(call, passphrase);
     var transfer =
         new Transfer(call, "copied", BackupGroup.number(call, "rate", 0, MEGABYTES_PER_SECOND));
     PrintStream err = call.console().err();
@@ -60,19 +61,28 @@ final class CreateCommand {
       var repository = new BackupRepository(target);
       List<Backup> earlier =
           repository.all(damage -> err.println("Warning: " + damage.getMessage()));
+      var stored = new StoredChunks(repository);
       var writer =
           new BackupWriter(
-              repository, earlier, call.isOn("full"), call.isOn("new-store"), transfer);
+              repository,
+              stored,
+              earlier,
+              target.expiresObjects() || call.isOn("full"),
+              call.isOn("new-store"),
+              transfer);
       Backup backup;
-      try (InputStream response = request(call, settings, writer, passphrase != null)) {
+      try (InputStream response = request(call, writer, passphrase != null)) {
         backup = writer.write(response, passphrase, new SecureRandom());
       }
       explainKeys(backup.manifest(), err);
+      if (passphrase != null) {
+        warnOfNewPassphrase(call, earlier, passphrase);
+      }
       explainOtherStores(earlier, backup.manifest(), err);
       if (!NamedTarget.of(call).isStream()) {
         JsonWriter json = BackupGroup.describe(new JsonWriter(), backup);
         json.name("addedBytes").number(writer.addedBytes()).name("deleted").beginArray();
-        rule.apply(repository, backup.manifest(), Instant.now())
+        rule.apply(repository, stored, backup.manifest(), Instant.now(), call::warn)
             .forEach(number -> json.number((long) number));
         BackupGroup.print(call, json.endArray().endObject());
       }
@@ -90,28 +100,37 @@ final class CreateCommand {
     return passphrase.forNew();
   }
 
-  private static KeepRule keepRule(Call call) {
+  private static void warnOfNewPassphrase(Call call, List<Backup> earlier, String passphrase) {
+    earlier.stream()
+        .filter(it -> it.manifest().keys().areIncluded())
+        .reduce((older, newer) -> newer)
+        .filter(last -> !LocalKeys.opens(last.manifest().keys(), passphrase))
+        .ifPresent(
+            last ->
+                call.warn(
+                    "the passphrase differs from that of backup "
+                        + last.number()
+                        + ". Make sure that you have kept the new passphrase"));
+  }
+
+  private static KeepRule keepRule(Call call, @Nullable String passphrase) {
     boolean hasAge = call.isGiven("keep-days");
     if (NamedTarget.of(call).isStream() && (hasAge || call.isGiven("keep"))) {
       throw new CommandException("--keep and --keep-days need a folder or S3 as the target");
     }
     return new KeepRule(
         BackupGroup.number(call, "keep", 1, hasAge ? 1 : Integer.MAX_VALUE),
-        Duration.ofDays(BackupGroup.number(call, "keep-days", 1, 0)));
+        Duration.ofDays(BackupGroup.number(call, "keep-days", 1, 0)),
+        keys -> passphrase != null && !LocalKeys.opens(keys, passphrase));
   }
 
-  private static InputStream request(
-      Call call, Settings settings, BackupWriter writer, boolean withKeys) throws IOException {
+  private static InputStream request(Call call, BackupWriter writer, boolean withKeys)
+      throws IOException {
     JsonWriter body = new JsonWriter().beginObject().name("keys").bool(withKeys);
     body.name("known").beginArray();
     writer.knownFiles().forEach(body::string);
-    boolean hasLogin =
-        settings.identity().isPresent()
-            || settings.token().isPresent()
-            || settings.clientCertificate() != null;
-    Identity node = hasLogin ? null : LocalKeys.nodeIdentity(settings);
     return new BufferedInputStream(
-        NodeDownload.open(call, node, "/backup/create", body.endArray().endObject().toBytes()));
+        NodeDownload.open(call, "/backup/create", body.endArray().endObject().toBytes()));
   }
 
   private static void explainOtherStores(
@@ -121,6 +140,12 @@ final class CreateCommand {
             .filter(backup -> !backup.manifest().isOfSameStore(manifest))
             .map(Backup::number)
             .toList();
+    if (!manifest.abandoned().isEmpty()) {
+      err.println(
+          "Warning: the backups "
+              + manifest.abandoned()
+              + " have changes that the node has lost by going back, so --keep and --keep-days never delete them. Restore one with --backup, or delete its file in the target's folder backups");
+    }
     if (!others.isEmpty()) {
       err.println(
           "Warning: the backups "

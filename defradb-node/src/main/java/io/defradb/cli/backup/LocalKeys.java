@@ -2,17 +2,15 @@ package io.defradb.cli.backup;
 
 import io.defradb.backup.BackupKeys;
 import io.defradb.backup.BackupManifest;
+import io.defradb.backup.BackupRepository;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.config.Secret;
-import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.cli.keyring.KeyringGroup;
 import io.defradb.error.DefraException;
-import io.defradb.identity.Identity;
 import io.defradb.identity.Keyring;
 import io.defradb.multiformats.Bytes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -29,14 +27,36 @@ final class LocalKeys {
   private final SortedMap<String, Bytes> included;
 
   /** Opens the included keys, if there is a passphrase. */
-  LocalKeys(Settings settings, BackupManifest manifest) throws IOException {
+  LocalKeys(Settings settings, BackupRepository repository, BackupManifest manifest)
+      throws IOException {
     this.settings = settings;
     this.manifest = manifest;
     Secret passphrase = settings.backupPassphrase();
-    this.included =
-        manifest.keys().areIncluded() && passphrase.isGiven()
-            ? open(manifest.keys(), passphrase)
-            : new TreeMap<>();
+    if (!passphrase.isGiven()) {
+      this.included = new TreeMap<>();
+    } else {
+      this.included =
+          manifest.keys().areIncluded()
+              ? open(manifest.keys(), passphrase)
+              : borrow(repository, manifest.keys(), passphrase);
+    }
+  }
+
+  /**
+   * Returns the same keys from the newest backup that includes them, if the passphrase opens it.
+   */
+  private static SortedMap<String, Bytes> borrow(
+      BackupRepository repository, BackupKeys needed, Secret passphrase) throws IOException {
+    Optional<BackupKeys> same =
+        repository.all(damage -> {}).stream()
+            .map(backup -> backup.manifest().keys())
+            .filter(keys -> keys.areIncluded() && keys.fingerprints().equals(needed.fingerprints()))
+            .reduce((older, newer) -> newer);
+    try {
+      return same.isPresent() ? open(same.get(), passphrase) : new TreeMap<>();
+    } catch (DefraException wrong) {
+      return new TreeMap<>(); // the keyring may have them
+    }
   }
 
   private static SortedMap<String, Bytes> open(BackupKeys keys, Secret passphrase)
@@ -48,7 +68,7 @@ final class LocalKeys {
             "Create a new backup with the complete passphrase"));
   }
 
-  private static boolean opens(BackupKeys keys, String passphrase) {
+  static boolean opens(BackupKeys keys, String passphrase) {
     try {
       keys.open(passphrase);
       return true;
@@ -57,25 +77,8 @@ final class LocalKeys {
     }
   }
 
-  /** Returns the identity in the keyring; {@code null} if there is no keyring or no secret. */
-  static @Nullable Identity nodeIdentity(Settings settings) {
-    boolean isLocked =
-        settings.systemKeyring() == null && settings.text(Setting.KEYRING_SECRET).isEmpty();
-    return isLocked || settings.isOn(Setting.NO_KEYRING)
-        ? null
-        : stored(settings, Keyring.NODE_IDENTITY_KEY)
-            .map(key -> Identity.fromStored(key.toArray()))
-            .orElse(null);
-  }
-
-  private static Optional<Keyring> keyring(Settings settings) {
-    return settings.systemKeyring() == null && !Files.isDirectory(settings.keyringFolder())
-        ? Optional.empty()
-        : Optional.of(KeyringGroup.keyring(settings));
-  }
-
   private static Optional<Bytes> stored(Settings settings, String name) {
-    return keyring(settings).flatMap(keyring -> keyring.get(name)).map(Bytes::wrap);
+    return KeyringGroup.existing(settings).flatMap(keyring -> keyring.get(name)).map(Bytes::wrap);
   }
 
   /** Returns the key of the store; {@code null} if it is not encrypted. */
@@ -88,7 +91,7 @@ final class LocalKeys {
         .or(() -> stored(settings, name).filter(key -> isRight(name, key)))
         .or(
             () ->
-                keyring(settings).stream()
+                KeyringGroup.existing(settings).stream()
                     .flatMap(it -> it.replaced(name).stream())
                     .map(Bytes::wrap)
                     .filter(key -> isRight(name, key))

@@ -43,7 +43,18 @@ record NamedTarget(Call call, String name) {
       }
       return new TarTarget(call.console().out(), Instant.now());
     }
-    return isRemote() ? remote() : FolderTarget.forWriting(path());
+    if (isRemote()) {
+      return remote();
+    }
+    if (name.matches("(?i)s3a?(:|//).*")) {
+      throw new CommandException(
+          "a bucket is written as s3://BUCKET/PREFIX; for a folder of this name, write ./" + name);
+    }
+    if (path().normalize().startsWith(Settings.of(call).root().toAbsolutePath().normalize())) {
+      call.warn(
+          "the target is inside the node's root directory, and is lost with it unless it is another volume");
+    }
+    return FolderTarget.forWriting(path());
   }
 
   /** Opens a folder or a bucket. */
@@ -74,7 +85,7 @@ record NamedTarget(Call call, String name) {
   }
 
   private BackupTarget remote() {
-    return new S3Target(name, Settings.of(call)::variable);
+    return new S3Target(name, Settings.of(call)::variable, call::warn);
   }
 
   private Path path() {

@@ -12,73 +12,180 @@ import io.defradb.cli.config.LogSettingsReader;
 import io.defradb.cli.config.RestoredConfig;
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
+import io.defradb.cli.config.StoreMarker;
 import io.defradb.cli.start.StartCommand;
 import io.defradb.db.restore.RestorePoint;
+import io.defradb.db.restore.Rollback;
+import io.defradb.db.restore.UnreachablePointException;
 import io.defradb.document.JsonWriter;
+import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.node.RestoredStore;
 import io.defradb.storage.rocksdb.StagedStore;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The CLI command {@code defradb backup restore}, which makes the store, the keyring and the
  * configuration of a node from a backup.
  */
 final class RestoreCommand {
-  private RestoreCommand() {}
+  private final Call call;
+  private final Settings settings;
+  private final @Nullable RestorePoint point;
+  private final RestoreReport report = new RestoreReport();
+
+  private RestoreCommand(Call call) {
+    this.call = call;
+    this.settings = Settings.of(call);
+    this.point = call.word("as-of").map(BackupChoice::parse).orElse(null);
+    if (point == null && (call.isGiven("as-of") || call.isOn("inexact"))) {
+      throw new CommandException(
+          "--as-of needs a sequence number or a time, and --inexact needs --as-of");
+    }
+  }
 
   static Command command() {
     return Command.named(
             "restore",
             "Make a node in the root directory from a backup",
-            BackupGroup.explaining(RestoreCommand::run))
+            BackupGroup.explaining(call -> new RestoreCommand(call).run()))
         .taking(BackupGroup.TARGET)
         .with(
             Flag.text("as-of", "Undo the changes after a sequence number or a time (RFC 3339)"),
             BackupGroup.NUMBER,
+            Flag.on("inexact", "With --as-of, keep the later changes that cannot be undone"),
+            Flag.on("no-verify", "Do not check the documents of the restored store"),
+            Flag.text(
+                "temp-dir",
+                "Folder with space for the newest backup, if an older backup is restored"),
             Flag.on("new-identity", "Make a node with another peer key and identity"));
   }
 
-  private static void run(Call call) throws IOException {
-    Settings settings = Settings.of(call);
+  private void run() throws IOException {
     LogSettingsReader.apply(settings);
     int number = BackupGroup.number(call, "backup", 1, 0);
-    RestorePoint point = call.word("as-of").map(BackupChoice::parse).orElse(null);
-    Path directory = settings.root().resolve(settings.text(Setting.DATA_PATH));
-    JsonWriter result;
-    try (StagedStore staged = StagedStore.begin(directory);
-        BackupTarget target = NamedTarget.of(call).forReading(staged.scratch())) {
-      var repository = new BackupRepository(target);
-      Backup backup = BackupChoice.choose(repository, number, point);
-      BackupManifest manifest = backup.manifest();
-      var keys = new LocalKeys(settings, manifest);
-      Bytes key = keys.encryption();
-      requireKeys(call, keys);
-      RestoredConfig.requireAsClosed(settings, manifest.settings());
-      repository.extract(manifest, staged.store(), new Transfer(call, "restored", 0));
-      result = BackupGroup.describe(new JsonWriter(), backup);
-      long seq;
-      try (var store = new RestoredStore(staged.store(), manifest, key, StartCommand.natives())) {
-        seq = store.prepare(point);
-        BackupGroup.documents(result.name("restoredSeq").number(seq), store.documents());
-        keys.newerEncryption().ifPresent(store::changeKey);
+    try (StagedStore staged =
+        StagedStore.begin(settings.root().resolve(settings.text(Setting.DATA_PATH)))) {
+      new StoreMarker(settings.root()).write();
+      try (BackupTarget target = NamedTarget.of(call).forReading(staged.scratch())) {
+        var repository = new BackupRepository(target);
+        repository.checkHidden();
+        restore(repository, BackupChoice.choose(repository, number, point), staged);
       }
-      keys.store();
-      boolean hasKeys = !manifest.keys().fingerprints().isEmpty();
-      boolean isConfigured =
-          RestoredConfig.write(settings, manifest.settings(), manifest.isEncrypted(), hasKeys);
-      staged.commit();
-      explain(call.console().err(), isConfigured, seq < manifest.seq());
     }
-    BackupGroup.print(call, result.endObject());
   }
 
-  private static void requireKeys(Call call, LocalKeys keys) {
+  private void restore(BackupRepository repository, Backup backup, StagedStore staged)
+      throws IOException {
+    BackupManifest manifest = backup.manifest();
+    var keys = new LocalKeys(settings, repository, manifest);
+    Bytes key = keys.encryption();
+    requireKeys(keys);
+    var later = new LaterBackups(call, repository, backup, report);
+    var config = new RestoredConfig(settings, manifest.settings(), later.newest().settings());
+    config.requireAsClosed();
+    if (point instanceof RestorePoint.Seq
+        && !call.isGiven("backup")
+        && !later.newest().abandoned().isEmpty()) {
+      report.addWarning(
+          "the backups "
+              + later.newest().abandoned()
+              + " have another history, in which that sequence number can be another state. --backup chooses it");
+    }
+    try {
+      repository.extract(manifest, staged.store(), new Transfer(call, "restored", 0));
+    } catch (DefraException failure) {
+      throw BackupChoice.withAlternatives(failure, repository);
+    }
+    JsonWriter result = BackupGroup.describe(new JsonWriter(), backup);
+    long seq;
+    Optional<String> owner;
+    try (var store = new RestoredStore(staged.store(), manifest, key, StartCommand.natives())) {
+      store.renewFeed();
+      seq = point == null ? manifest.seq() : rollBack(store, point, repository, backup);
+      Backup known =
+          later.restrict(
+              store,
+              key,
+              call.text("temp-dir").map(call.console().folder()::resolve).orElse(staged.scratch()));
+      report.addWarning(
+          "revocations and erasures after backup %d of %s are unknown. API keys, rights and fleet members that were revoked since then are valid again, and erased documents are back"
+              .formatted(known.number(), known.manifest().time()));
+      verify(store);
+      BackupGroup.documents(result.name("restoredSeq").number(seq), store.documents());
+      owner = store.owner();
+      Optional<Bytes> newerKey = keys.newerEncryption();
+      newerKey.ifPresent(store::changeKey);
+      if (later.isKeyRotated() && newerKey.isEmpty()) {
+        report.addWarning(
+            "the store has an encryption key that was replaced later: rotate it again");
+      }
+      store.flush();
+    }
+    keys.store();
+    config
+        .write(manifest.isEncrypted(), !manifest.keys().fingerprints().isEmpty())
+        .forEach(report::addDifference);
+    staged.commit();
+    config
+        .sharedAuditLog()
+        .ifPresent(
+            file ->
+                report.addWarning(
+                    "the node appends to the existing audit log "
+                        + file
+                        + ". Change api.audit.file if the original node continues to run"));
+    addSteps(config.missingFiles(), owner.orElse(null));
+    BackupGroup.print(call, report.write(result).endObject());
+    call.console().out().flush();
+    String time =
+        point instanceof RestorePoint.Time at
+            ? " (" + at.time() + ")"
+            : seq == manifest.seq() ? " (" + manifest.time() + ")" : "";
+    report.print(call.console().err(), "seq " + seq + time + " from backup " + backup.number());
+  }
+
+  private long rollBack(
+      RestoredStore store, RestorePoint wanted, BackupRepository repository, Backup backup)
+      throws IOException {
+    try {
+      Rollback.Result result = store.rollBack(wanted, call.isOn("inexact"));
+      result.differences().forEach(report::addDifference);
+      if (result.seq() == 0) {
+        report.addWarning("that point is before the node's first change, so the node is empty");
+      }
+      if (result.seq() < backup.manifest().seq()) {
+        report.addWarning(
+            "peers that have the undone changes send them back, and source connectors need a new snapshot");
+      }
+      return result.seq();
+    } catch (UnreachablePointException failure) {
+      throw BackupChoice.explain(failure, repository, backup, wanted);
+    }
+  }
+
+  private void verify(RestoredStore store) {
+    if (call.isOn("no-verify")) {
+      report.addStep("Run `defradb verify`, because the store was not checked.");
+      return;
+    }
+    long findings = StoreCheck.run(call, store);
+    if (findings > 0) {
+      report.addWarning(
+          "`defradb verify` fails until you correct the documents that it names ("
+              + findings
+              + ")");
+    }
+  }
+
+  private void requireKeys(LocalKeys keys) {
     if (call.isOn("new-identity")) {
       keys.omitIdentity();
+      report.addDifference("the node gets a new peer key and identity");
     }
     keys.requireStorable();
     List<String> missing = keys.missing();
@@ -90,17 +197,20 @@ final class RestoreCommand {
     }
   }
 
-  private static void explain(PrintStream err, boolean isConfigured, boolean isUndone) {
-    if (!isConfigured) {
-      err.println("The existing config.yaml stays; the one in the backup was not used.");
+  private void addSteps(List<Path> missingFiles, @Nullable String owner) {
+    missingFiles.forEach(
+        file -> report.addStep("Provide " + file + ", which a backup does not contain."));
+    report.addStep(
+        "Check the addresses in "
+            + settings.configFile()
+            + ". Start the node only when the original node has stopped.");
+    if (owner != null) {
+      report.addStep(
+          "The owner is "
+              + owner
+              + ". If its key is lost, run `defradb client acp node set-owner` with this --rootdir.");
     }
-    if (isUndone) {
-      err.println(
-          "Warning: peers that have the undone changes send them back. Source connectors need a"
-              + " new snapshot. Types, rights, materialized views and the positions of sinks are those of the backup.");
-    }
-    err.println(
-        "Rights and fleet members that were revoked after the backup are valid again, until a peer returns the revocation or you repeat it.");
-    err.println("The node is restored. Start it only when the original node has stopped.");
+    report.addStep(
+        "Repeat the later revocations, which the original's audit log lists, and import the later erasures.");
   }
 }

@@ -48,7 +48,7 @@ public final class TemporaryRestore {
       var repository = new BackupRepository(opened);
       Backup backup = repository.get(number);
       BackupManifest manifest = backup.manifest();
-      var keys = new LocalKeys(Settings.of(call), manifest);
+      var keys = new LocalKeys(Settings.of(call), repository, manifest);
       Bytes key = keys.encryption();
       Path files = folder.resolve("store");
       repository.extract(manifest, files, new Transfer(call, "restored", 0));

@@ -35,8 +35,8 @@ final class VerifyCommand {
         BackupGroup.number(call, "backup", 1, 0),
         call.console().folder().resolve(parent),
         (backup, store, missingKeys) -> {
-          store.readAll(new Transfer(call, "read", 0));
-          store.prepare(null);
+          StoreCheck.run(call, store);
+          store.renewFeed();
           for (String name : missingKeys) {
             call.console().err().println("Warning: a restore also needs the node's " + name);
           }

@@ -63,12 +63,27 @@ final class AcpCommands {
                         "List the owner, administrators and connectors",
                         "/acp/node/relationship"))),
         Command.named(
+                "set-owner",
+                "Replace the owner, as the owner or with the node's keyring",
+                AcpCommands::setOwner)
+            .taking(Arguments.exactly(1, "<did>")),
+        Command.named(
             "status",
             "Show whether node access control is enabled",
             call -> {
               NodeCall node = NodeCall.of(call);
               node.print(node.get("/acp/node/status", Map.of()));
             }));
+  }
+
+  private static void setOwner(Call call) throws IOException {
+    NodeCall node = NodeCall.asCallerOrNode(call);
+    node.print(
+        node.send(
+            "PUT",
+            "/acp/node/owner",
+            Map.of(),
+            JsonBody.object().text("owner", call.arguments().get(0)).bytes()));
   }
 
   private static void addPolicy(Call call) throws IOException {

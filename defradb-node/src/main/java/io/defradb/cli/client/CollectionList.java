@@ -13,6 +13,7 @@ import io.defradb.cli.load.FieldNames;
 import io.defradb.cli.load.Target;
 import io.defradb.document.JsonText;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -37,6 +38,27 @@ final class CollectionList {
         .findFirst()
         .map(Target::of)
         .orElse(null);
+  }
+
+  /**
+   * Returns the collections to which a collection refers, by the fields that store their DocIDs.
+   */
+  static Map<String, Target> related(NodeCall node, Target target) {
+    Map<String, Target> related = new HashMap<>();
+    if (!target.relations().isEmpty()) {
+      for (Object description :
+          JsonInput.items(JsonText.parse(node.get("/collections", Map.of())))) {
+        target
+            .relations()
+            .forEach(
+                (field, root) -> {
+                  if (root.equals(Target.rootOf(description))) {
+                    related.put(field, Target.of(description));
+                  }
+                });
+      }
+    }
+    return related;
   }
 
   private static void list(Call call) throws IOException {

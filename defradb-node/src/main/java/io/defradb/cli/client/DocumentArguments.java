@@ -47,7 +47,7 @@ final class DocumentArguments implements AutoCloseable {
     }
     boolean isLong = first.length > BYTES_MAX;
     byte[] text = isLong ? begun(name, first, in) : JsonBody.utf8(Console.decoded(name, first));
-    this.small = isLong ? null : request(text);
+    this.small = isLong ? null : request(name, text);
     this.in = new SequenceInputStream(new ByteArrayInputStream(text), in);
     this.values = new JsonValueReader(this.in);
   }
@@ -110,7 +110,7 @@ final class DocumentArguments implements AutoCloseable {
     return values.line();
   }
 
-  private static byte @Nullable [] request(byte[] body) throws IOException {
+  private static byte @Nullable [] request(String name, byte[] body) throws IOException {
     if (body.length < 100 && EMPTY_LIST.matcher(new String(body, UTF_8)).matches()) {
       return JsonBody.utf8("null"); // as the Go node's command; a node accepts [], too
     }
@@ -119,10 +119,14 @@ final class DocumentArguments implements AutoCloseable {
     boolean isSequence = true;
     try {
       for (byte[] next = values.next(); next != null; next = values.next()) {
-        isSequence &= !values.isArray() && next[0] == '{';
+        isSequence &=
+            !values.isArray() && (next[0] == '{' || (array.count() > 0 && values.line() > 1));
         array.add(next, values.line());
       }
     } catch (DefraException broken) {
+      if (isSequence && array.count() > 0) { // the node would blame the second document
+        throw new CommandException(name + ": " + broken.getMessage(), broken);
+      }
       return body; // the node reports the error
     }
     int count = array.count();

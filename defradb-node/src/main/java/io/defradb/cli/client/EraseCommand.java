@@ -10,6 +10,7 @@ import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Console;
 import io.defradb.cli.command.Flag;
 import io.defradb.db.erasure.ErasureOrder;
+import io.defradb.error.DefraException;
 import io.defradb.text.ControlCharacters;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -80,12 +81,20 @@ final class EraseCommand {
     for (int from = 0; from < docIds.size(); from += ErasureOrder.DOCUMENTS_MAX) {
       List<String> some =
           docIds.subList(from, Math.min(docIds.size(), from + ErasureOrder.DOCUMENTS_MAX));
-      node.print(
-          node.send(
-              "POST",
-              "/erasure/orders",
-              Map.of("force", Boolean.toString(call.isOn("force"))),
-              JsonBody.object().text("collection", collection).texts("docIDs", some).bytes()));
+      try {
+        node.print(
+            node.send(
+                "POST",
+                "/erasure/orders",
+                Map.of("force", Boolean.toString(call.isOn("force"))),
+                JsonBody.object().text("collection", collection).texts("docIDs", some).bytes()));
+      } catch (DefraException failure) {
+        call.console().err().println("These documents are not known to be erased:");
+        docIds
+            .subList(from, docIds.size())
+            .forEach(docId -> call.console().err().println("  " + docId));
+        throw failure;
+      }
     }
   }
 

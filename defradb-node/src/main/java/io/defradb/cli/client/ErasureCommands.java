@@ -11,6 +11,7 @@ import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Group;
 import io.defradb.cli.command.Terminal;
 import io.defradb.client.oneshot.OneShotClient;
+import io.defradb.error.DefraException;
 import io.defradb.text.ControlCharacters;
 import java.io.IOException;
 import java.time.Instant;
@@ -96,23 +97,48 @@ final class ErasureCommands {
     String file = call.arguments().get(0);
     String text = file.equals("-") ? call.console().readInput() : call.console().readFile(file);
     NodeCall node = NodeCall.of(call);
-    int imported = 0;
-    for (String line : text.lines().filter(each -> !each.isBlank()).toList()) {
+    List<String> lines = text.lines().filter(each -> !each.isBlank()).toList();
+    List<Integer> failed = new ArrayList<>();
+    String firstFailure = "";
+    for (int number = 1; number <= lines.size(); number++) {
       try {
-        JsonNode status =
-            NodeCall.parse(node.send("POST", "/erasure/import", Map.of(), JsonBody.utf8(line)));
-        JsonNode own = status.path("nodes").path(0);
-        if (own.has("detail")) {
-          String warning = "order " + id(status) + " on this node: " + own.path("detail").asText();
-          call.console().err().println("Warning: " + ControlCharacters.escape(warning));
-        }
+        repeat(call, node, lines.get(number - 1));
       } catch (CommandException failure) {
+        String message = "order " + number + " of the file: " + failure.getMessage();
+        if (failed.isEmpty()) {
+          firstFailure = message;
+        } else {
+          call.warn(ControlCharacters.escape(message));
+        }
+        failed.add(number);
+      } catch (DefraException unavailable) {
         throw new CommandException(
-            "order " + (imported + 1) + " of the file: " + failure.getMessage(), failure);
+            "order "
+                + number
+                + " of the file and the remaining orders were not carried out"
+                + (failed.isEmpty() ? "" : ", nor the orders " + failed)
+                + ": "
+                + unavailable.getMessage(),
+            unavailable);
       }
-      imported++;
     }
-    node.print(JsonBody.object().json("orders", Integer.toString(imported)).bytes());
+    if (!failed.isEmpty()) {
+      throw new CommandException(
+          "%s. Orders of the file that were not carried out: %s; carried out: %d"
+              .formatted(firstFailure, failed, lines.size() - failed.size()));
+    }
+    node.print(JsonBody.object().json("orders", Integer.toString(lines.size())).bytes());
+  }
+
+  private static void repeat(Call call, NodeCall node, String order) throws IOException {
+    JsonNode status =
+        NodeCall.parse(node.send("POST", "/erasure/import", Map.of(), JsonBody.utf8(order)));
+    JsonNode own = status.path("nodes").path(0);
+    if (own.has("detail")) {
+      call.warn(
+          ControlCharacters.escape(
+              "order " + id(status) + " on this node: " + own.path("detail").asText()));
+    }
   }
 
   private static void peers(Call call) throws IOException {

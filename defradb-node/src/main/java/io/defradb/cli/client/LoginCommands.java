@@ -24,6 +24,7 @@ final class LoginCommands {
             .taking(Arguments.exactly(1, "<name>"))
             .with(
                 Flag.list("role", "Roles of the key"),
+                Flag.on("inherit", "Accept the rights that earlier keys of this name have left"),
                 Flag.text("expires-in", "Lifetime of the key, such as 90d (default: unlimited)")),
         list("List the API keys, without their secrets", "/api-keys"),
         Command.named("revoke", "Delete an API key", LoginCommands::revokeKey)
@@ -70,6 +71,9 @@ final class LoginCommands {
     JsonBody body =
         JsonBody.object().text("name", call.arguments().get(0)).texts("roles", call.list("role"));
     call.word("expires-in").ifPresent(age -> body.text("expiresIn", age));
+    if (call.isOn("inherit")) {
+      body.json("inherit", "true");
+    }
     send(call, "POST", "/api-keys", body);
   }
 
@@ -95,6 +99,12 @@ final class LoginCommands {
   private static void send(Call call, String method, String path, @Nullable JsonBody body)
       throws IOException {
     NodeCall node = NodeCall.of(call);
-    node.print(node.send(method, path, Map.of(), body == null ? null : body.bytes()));
+    byte[] response = node.send(method, path, Map.of(), body == null ? null : body.bytes());
+    node.print(response);
+    String warning = NodeCall.parse(response).path("warning").asText();
+    if (!warning.isEmpty()
+        && !call.console().isOutputTerminal()) { // a script may take only the key
+      call.warn(warning);
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.defradb.cli.command.CommandException;
 import io.defradb.cli.config.CommandTokens;
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
+import io.defradb.cli.keyring.KeyringGroup;
 import io.defradb.client.NodeAnswer;
 import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
@@ -59,9 +60,20 @@ final class NodeCall {
     return of(call, clock, null);
   }
 
-  /** Reads a command like {@link #of(Call)}, but sends the requests with another identity. */
-  static NodeCall as(Call call, Identity caller) {
-    return of(call, Clock.systemUTC(), caller);
+  /**
+   * Reads a command like {@link #of(Call)}. Without a login, it uses the identity in the node's
+   * keyring, if it can open that.
+   */
+  static NodeCall asCallerOrNode(Call call) {
+    Settings settings = Settings.of(call);
+    boolean hasLogin =
+        settings.identity().isPresent()
+            || settings.token().isPresent()
+            || settings.clientCertificate() != null;
+    return of(
+        call,
+        Clock.systemUTC(),
+        hasLogin ? null : KeyringGroup.nodeIdentity(settings).orElse(null));
   }
 
   private static NodeCall of(Call call, InstantSource clock, @Nullable Identity caller) {
@@ -112,7 +124,13 @@ final class NodeCall {
       return Long.parseUnsignedLong(text);
     } catch (NumberFormatException e) {
       String why = text.matches("\\d+") ? "value out of range" : "invalid syntax";
-      throw new CommandException("strconv.ParseUint: parsing \"" + text + "\": " + why, e);
+      throw new CommandException(
+          "strconv.ParseUint: parsing \""
+              + text
+              + "\": "
+              + why
+              + "; give the ID that tx create has printed",
+          e);
     }
   }
 

@@ -35,7 +35,9 @@ final class SchemaCommands {
     return List.of(
         Command.named("add", "Add types, given in GraphQL SDL", SchemaCommands::add)
             .taking(Arguments.free("[sdl | -]"))
-            .with(Flag.list("file", "Files that hold the types").withShorthand('f')),
+            .with(
+                Flag.list("file", "Files that hold the types").withShorthand('f'),
+                Flag.on("extend", "Give existing types the fields and indexes that they lack")),
         Command.named("describe", "Show schema versions", SchemaCommands::describe)
             .with(
                 Flag.text("name", "Name of the schema"),
@@ -85,7 +87,12 @@ final class SchemaCommands {
     NodeCall node = NodeCall.of(call);
     byte[] answer;
     try {
-      answer = node.send("POST", "/schema", Map.of(), JsonBody.utf8(sdl.toString()));
+      answer =
+          node.send(
+              "POST",
+              "/schema",
+              call.isOn("extend") ? Map.of("extend", "true") : Map.of(),
+              JsonBody.utf8(sdl.toString()));
     } catch (DefraException e) {
       throw new CommandException("failed to add schema: " + e.getMessage(), e);
     }

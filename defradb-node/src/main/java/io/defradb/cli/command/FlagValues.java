@@ -32,6 +32,17 @@ public final class FlagValues {
 
   /** Returns the error of a value; {@code null} = valid. */
   static @Nullable String validate(Flag.Kind kind, String value) {
+    String error = error(kind, value);
+    String expected =
+        switch (kind) {
+          case SWITCH -> "true or false";
+          case DURATION -> "a duration such as 30s, 5m or 1h30m";
+          default -> "an integer of 64 bits";
+        };
+    return error == null ? null : error + "; give " + expected;
+  }
+
+  private static @Nullable String error(Flag.Kind kind, String value) {
     return switch (kind) {
       case TEXT, LIST -> null;
       case SWITCH -> isOn(value) || isOff(value) ? null : notA("ParseBool", value);

@@ -7,11 +7,14 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -44,19 +47,60 @@ final class ConfigFile {
 
   private static final Set<String> TRUE = Set.of("true", "yes", "on");
 
+  /** Matches the secret unless it is in single quotes, a block or an alias. */
+  private static final Pattern SECRET_LINE =
+      Pattern.compile("(?im)^[ \\t]*(?:keyring\\.)?secret:[ \\t]+([^'|>*\\s].*?)\\s*$");
+
   private ConfigFile() {}
 
   /** Reads the file; empty if it does not exist. */
   static Map<String, Object> read(Path file) {
-    String text;
+    return readText(content(file));
+  }
+
+  private static String content(Path file) {
     try {
-      text = TextEncoding.read(file);
+      return TextEncoding.read(file);
     } catch (NoSuchFileException e) {
-      return Map.of();
+      return "";
     } catch (IOException e) {
       throw new CommandException("open " + file + ": " + FileReason.of(e), e);
     }
-    return readText(text);
+  }
+
+  /** Returns the keys that a file gives several different values, except by merging a mapping. */
+  static Set<String> contradictedKeys(Path file) {
+    String text = content(file);
+    Map<String, Object> last = readText(text);
+    Set<String> keys = new HashSet<>();
+    if (!text.contains("<<") && parse(text) instanceof MappingNode map) {
+      flatten(
+          "",
+          map,
+          (key, value) -> {
+            if (!value.equals(last.get(key))) {
+              keys.add(key);
+            }
+          });
+    }
+    return keys;
+  }
+
+  /** Compares the keyring's secret with its text in a file. */
+  static DotEnv.Entry secret(Path file, String value) {
+    Matcher line = SECRET_LINE.matcher(content(file));
+    String written = line.find() ? line.group(1) : value;
+    if (written.equals(value) || written.startsWith('"' + value + '"')) {
+      return new DotEnv.Entry(value, value, null);
+    }
+    boolean hasComment =
+        written.startsWith(value) && written.substring(value.length()).strip().startsWith("#");
+    return new DotEnv.Entry(
+        value,
+        written,
+        hasComment
+            ? DotEnv.Alteration.COMMENT
+            : written.startsWith("\"") ? DotEnv.Alteration.ESCAPE : DotEnv.Alteration.YAML);
   }
 
   /** Reads the content of a file. */
@@ -65,7 +109,7 @@ final class ConfigFile {
     try {
       Node root = parse(text);
       if (root instanceof MappingNode map) {
-        flatten("", map, values);
+        flatten("", map, values::put);
       } else if (root != null && !root.getTag().equals(Tag.NULL)) {
         throw new CommandException("While parsing config: yaml: the file holds no settings");
       }
@@ -140,7 +184,7 @@ final class ConfigFile {
     return "\"" + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + "\"";
   }
 
-  private static void flatten(String prefix, MappingNode map, Map<String, Object> values) {
+  private static void flatten(String prefix, MappingNode map, BiConsumer<String, Object> values) {
     for (NodeTuple entry : map.getValue()) {
       String key = prefix + text(entry.getKeyNode()).toLowerCase(Locale.ROOT);
       Node value = entry.getValueNode();
@@ -148,9 +192,9 @@ final class ConfigFile {
         boolean isMerge = entry.getKeyNode().getTag().equals(Tag.MERGE);
         flatten(isMerge ? prefix : key + ".", inner, values);
       } else if (value instanceof SequenceNode items) {
-        values.put(key, items.getValue().stream().map(ConfigFile::text).toList());
+        values.accept(key, items.getValue().stream().map(ConfigFile::text).toList());
       } else if (!value.getTag().equals(Tag.NULL) && !key.isEmpty()) {
-        values.put(key, text(value));
+        values.accept(key, text(value));
       }
     }
   }

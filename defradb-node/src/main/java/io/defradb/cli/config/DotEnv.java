@@ -35,7 +35,9 @@ final class DotEnv {
     COMMENT(false, "the text from a # after a blank on is a comment"),
     ESCAPE(false, "a backslash in it is an escape"),
     BACKSLASH(true, "a backslash in it is removed"),
+    RETURN(true, "the file's lines end with CR instead of LF, so it includes the next lines"),
     QUOTE(true, "it ends at a quote"),
+    YAML(true, "YAML reads a part of it as syntax"),
     UNDEFINED(true, "a $ in it begins an undefined variable, which is replaced by nothing");
 
     /** Whether a part of the text is lost that cannot have been meant as syntax. */
@@ -92,7 +94,7 @@ final class DotEnv {
     while (at < text.length()) {
       char c = text.charAt(at);
       if (c == '#') {
-        at = lineEnd();
+        at += text.substring(at, lineEnd()).split("\r", 2)[0].length();
       } else if (c == '\n' || isBlank(c)) {
         at++;
       } else {
@@ -136,6 +138,9 @@ final class DotEnv {
       String plain = withoutComment(line);
       if (!plain.equals(line)) {
         note(plain.equals(trimmed(line)) ? Alteration.BLANKS : Alteration.COMMENT);
+      }
+      if (plain.contains("\r")) {
+        note(Alteration.RETURN);
       }
       String value = expanded(plain);
       return new Entry(value, line, alteration);

@@ -2,11 +2,18 @@ package io.defradb.cli.config;
 
 import io.defradb.cli.command.CommandException;
 import io.defradb.file.PrivateFiles;
+import io.defradb.text.Quantities;
+import io.defradb.text.TextEncoding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Writes the {@code config.yaml} of a node that is restored from a backup. */
 public final class RestoredConfig {
@@ -19,39 +26,159 @@ public final class RestoredConfig {
           Setting.KEYRING_PATH,
           Setting.SECRET_FILE);
 
-  private RestoredConfig() {}
+  private final Settings settings;
+  private final Map<String, Object> saved;
 
-  /** Throws if an existing file would open a node that has required logins. */
-  public static void requireAsClosed(Settings settings, String saved) {
-    if (Files.exists(settings.root().resolve("config.yaml"))
-        && "true".equals(ConfigFile.readText(saved).get(Setting.REQUIRE_AUTH.key()))
+  /**
+   * Combines the settings of two backups. The newest decides on security, but ends no protection.
+   */
+  public RestoredConfig(Settings settings, String restored, String newest) {
+    this.settings = settings;
+    this.saved = ConfigFile.readText(restored);
+    Map<String, Object> later = ConfigFile.readText(newest);
+    for (Setting setting : SecuritySettings.ALL) {
+      if (!SecuritySettings.PROTECTIONS.contains(setting)
+          || !SecuritySettings.isDefault(later, setting)) {
+        saved.compute(setting.key(), (key, any) -> later.get(key));
+      }
+    }
+    if (!SecuritySettings.isDefault(later, Setting.DURABILITY)) {
+      saved.put(Setting.DURABILITY.key(), SecuritySettings.text(later, Setting.DURABILITY));
+    }
+  }
+
+  /**
+   * Throws if an existing file would open a node that has required logins, or would accept other
+   * logins.
+   */
+  public void requireAsClosed() {
+    if (Files.exists(settings.configFile())
+        && "true".equals(saved.get(Setting.REQUIRE_AUTH.key()))
         && !settings.isOn(Setting.REQUIRE_AUTH)) {
       throw new CommandException(
           "the node of the backup requires logins, and the existing config.yaml does not: set "
               + Setting.REQUIRE_AUTH.key()
               + " there, or delete the file");
     }
+    Map<String, Object> values =
+        Files.exists(settings.configFile()) ? ConfigFile.read(settings.configFile()) : Map.of();
+    for (Setting setting : SecuritySettings.AUTHORITIES) {
+      String own = SecuritySettings.text(values, setting);
+      String original = SecuritySettings.text(saved, setting);
+      if (!own.isEmpty() && saved.containsKey(setting.key()) && !isSame(setting, own, original)) {
+        throw new CommandException(
+            "the existing config.yaml accepts other logins than the node of the backup: %s is \"%s\" instead of \"%s\". Remove that setting, and set it again after the restore if it is right"
+                .formatted(setting.key(), own, original));
+      }
+    }
   }
 
-  /**
-   * Writes the file in one step, unless it exists. Returns whether it was written.
-   *
-   * @param saved the file of the node that was backed up
-   */
-  public static boolean write(Settings settings, String saved, boolean isEncrypted, boolean hasKeys)
-      throws IOException {
-    Path file = settings.root().resolve("config.yaml");
-    if (Files.exists(file)) {
-      return false;
+  private boolean isSame(Setting setting, String own, String original) {
+    return own.equals(original)
+        || switch (setting) {
+          case TOKEN_LIFETIME -> Quantities.parseAge(own).equals(Quantities.parseAge(original));
+          case PUBLIC_KEY_PATH, PRIVATE_KEY_PATH ->
+              own.isEmpty() && original.startsWith("certs/server.");
+          case TLS_CLIENT_CA, OIDC_CA_FILE, AUDIT_LOG, BACKUP_FOLDER ->
+              settings
+                  .root()
+                  .resolve(own)
+                  .toAbsolutePath()
+                  .normalize()
+                  .equals(settings.root().resolve(original).toAbsolutePath().normalize());
+          default -> false;
+        };
+  }
+
+  /** Writes or completes the file in one step, and describes how it differs from the original's. */
+  public List<String> write(boolean isEncrypted, boolean hasKeys) throws IOException {
+    if (Files.exists(settings.configFile())) {
+      return complete();
     }
-    Map<String, Object> values = ConfigFile.readText(saved);
+    Map<String, Object> values = new TreeMap<>(saved);
     values.replaceAll((key, value) -> typed(value));
     LOCAL.forEach(setting -> values.put(setting.key(), settings.text(setting)));
     values.put(Setting.STORE.key(), Setting.STORE.initial());
     values.put(Setting.NO_ENCRYPTION.key(), !isEncrypted);
     values.put(Setting.NO_KEYRING.key(), !hasKeys);
-    PrivateFiles.write(file, ConfigFile.write("", values));
-    return true;
+    PrivateFiles.write(settings.configFile(), ConfigFile.write("", values));
+    return List.of();
+  }
+
+  /** Adds the original's settings for logins and audit that the existing file lacks or weakens. */
+  private List<String> complete() throws IOException {
+    Path file = settings.configFile();
+    Map<String, Object> values = new TreeMap<>(ConfigFile.read(file));
+    List<String> differences =
+        new ArrayList<>(
+            List.of("the existing config.yaml stays; the one in the backup was not used"));
+    List<String> added = new ArrayList<>();
+    // The store decides whether node access control is enabled.
+    for (Setting setting :
+        Stream.concat(
+                SecuritySettings.ALL.stream().filter(it -> it != Setting.NODE_ACP),
+                Stream.of(Setting.DURABILITY))
+            .toList()) {
+      String original = SecuritySettings.text(saved, setting);
+      String own = SecuritySettings.text(values, setting);
+      if (isSame(setting, own, original)) {
+        continue;
+      }
+      if (SecuritySettings.isWeaker(values, saved, setting)) {
+        values.put(setting.key(), Objects.requireNonNull(saved.get(setting.key())));
+        added.add(setting.key());
+      } else {
+        differences.add(
+            "%s is \"%s\", and the original had \"%s\"".formatted(setting.key(), own, original));
+      }
+    }
+    if (!added.isEmpty()) {
+      Path former = file.resolveSibling("config.yaml.before-restore");
+      PrivateFiles.write(former, TextEncoding.read(file));
+      values.replaceAll((key, value) -> typed(value));
+      PrivateFiles.write(file, ConfigFile.write("", values));
+      differences.set(
+          0,
+          "the existing config.yaml stays, with the original's "
+              + String.join(", ", added)
+              + ". Its former text is in "
+              + former.getFileName());
+    }
+    return differences;
+  }
+
+  /** Returns the files of certificates that the written file names, and that do not exist. */
+  public List<Path> missingFiles() {
+    Map<String, Object> values = new TreeMap<>(ConfigFile.read(settings.configFile()));
+    values.values().removeIf(""::equals);
+    if (!SecuritySettings.isDefault(values, Setting.TLS)
+        && SecuritySettings.isDefault(values, Setting.TLS_DOMAINS)) {
+      values.putIfAbsent(Setting.PUBLIC_KEY_PATH.key(), "certs/server.crt");
+      values.putIfAbsent(Setting.PRIVATE_KEY_PATH.key(), "certs/server.key");
+    }
+    return Stream.of(
+            Setting.PUBLIC_KEY_PATH,
+            Setting.PRIVATE_KEY_PATH,
+            Setting.TLS_CLIENT_CA,
+            Setting.OIDC_CA_FILE,
+            Setting.ACME_CA_FILE)
+        .map(setting -> settings.root().resolve(SecuritySettings.text(values, setting)))
+        .filter(Files::notExists)
+        .toList();
+  }
+
+  /**
+   * Returns the audit log of the written file if it exists outside the root directory, and so may
+   * be another node's log.
+   */
+  public Optional<Path> sharedAuditLog() {
+    Path root = settings.root().toAbsolutePath().normalize();
+    return Optional.of(
+            root.resolve(
+                    SecuritySettings.text(
+                        ConfigFile.read(settings.configFile()), Setting.AUDIT_LOG))
+                .normalize())
+        .filter(file -> !file.startsWith(root) && Files.isRegularFile(file));
   }
 
   private static Object typed(Object value) {

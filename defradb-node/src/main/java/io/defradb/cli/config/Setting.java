@@ -160,6 +160,11 @@ public enum Setting {
       "token-lifetime",
       "0",
       "Longest accepted lifetime of a token, such as 1h; 0 = any"),
+  TRUSTED_PROXIES(
+      "api.trusted-proxies",
+      "trusted-proxies",
+      List.of(),
+      "Addresses or networks of proxies whose X-Forwarded headers are believed"),
   DATA_PATH("datastore.badger.path", null, "data", "Folder of the store"),
   VALUE_LOG_FILE_SIZE(
       "datastore.badger.valuelogfilesize",

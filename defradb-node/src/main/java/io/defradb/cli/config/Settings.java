@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +78,7 @@ public final class Settings {
           Setting.REQUIRE_AUTH,
           Setting.TLS_CLIENT_CA,
           Setting.TOKEN_LIFETIME,
+          Setting.TRUSTED_PROXIES,
           Setting.BACKUP_FOLDER,
           Setting.DOCUMENT_TOPICS,
           Setting.DURABILITY,
@@ -220,6 +223,13 @@ public final class Settings {
 
   /** Returns the password of a keyring of files. */
   public Secret keyringSecret() {
+    if (isFromFile(Setting.KEYRING_SECRET)) {
+      return new Secret(
+          call,
+          Setting.KEYRING_SECRET.key(),
+          "config.yaml",
+          ConfigFile.secret(configFile(), text(Setting.KEYRING_SECRET)));
+    }
     return secret(Setting.KEYRING_SECRET.variable(), text(Setting.KEYRING_SECRET));
   }
 
@@ -236,6 +246,10 @@ public final class Settings {
   /** Returns the root directory of the node. */
   public Path root() {
     return root;
+  }
+
+  public Path configFile() {
+    return root.resolve("config.yaml");
   }
 
   /** Returns the namespace in the system keyring; {@code null} if the keyring consists of files. */
@@ -344,6 +358,43 @@ public final class Settings {
     return UnknownSettings.find(environment.keySet(), fileValues().keySet());
   }
 
+  /** Describes the misspelled and the contradictory settings that concern security. */
+  public List<String> securityMistakes() {
+    List<String> mistakes =
+        new ArrayList<>(MisspelledSettings.find(environment.keySet(), fileValues().keySet()));
+    String secretFile = text(Setting.SECRET_FILE);
+    if (!secretFile.equals(Setting.SECRET_FILE.initial())
+        && Files.notExists(call.console().folder().resolve(secretFile))) {
+      mistakes.add("the secret file " + secretFile + " does not exist");
+    }
+    Set<String> repeated = ConfigFile.contradictedKeys(configFile());
+    SecuritySettings.ALL.stream()
+        .map(Setting::key)
+        .filter(repeated::contains)
+        .forEach(
+            key ->
+                mistakes.add(
+                    "config.yaml has several values for " + key + ", and only the last counts"));
+    return mistakes;
+  }
+
+  /**
+   * Returns the keys of the protections that a flag or a variable sets, and an existing {@code
+   * config.yaml} does not.
+   */
+  public List<String> unstoredProtections() {
+    return Stream.concat(
+            SecuritySettings.PROTECTIONS.stream(), Stream.of(Setting.TLS, Setting.DURABILITY))
+        .filter(
+            it ->
+                Files.exists(configFile())
+                    && !isFromFile(it)
+                    && SecuritySettings.isDefault(fileValues(), it)
+                    && !inForce(it).equals(it.initial()))
+        .map(Setting::key)
+        .toList();
+  }
+
   /**
    * Writes {@code config.yaml} with the effective values, unless it exists. After an in-memory
    * start, the settings that protect data get their defaults.
@@ -351,7 +402,7 @@ public final class Settings {
    * @return whether the file was written
    */
   public boolean writeConfigFile() {
-    Path target = root.resolve("config.yaml");
+    Path target = configFile();
     if (Files.exists(target)) {
       return false;
     }
@@ -376,7 +427,7 @@ public final class Settings {
 
   /** Deletes the file that {@link #writeConfigFile} wrote. */
   public void deleteConfigFile() {
-    Path target = root.resolve("config.yaml");
+    Path target = configFile();
     try {
       Files.deleteIfExists(target);
     } catch (IOException e) {
@@ -397,7 +448,7 @@ public final class Settings {
   private Map<String, Object> fileValues() {
     Map<String, Object> values = file;
     if (values == null) {
-      values = ConfigFile.read(root.resolve("config.yaml"));
+      values = ConfigFile.read(configFile());
       file = values;
     }
     return values;

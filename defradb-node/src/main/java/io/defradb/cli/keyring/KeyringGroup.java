@@ -131,4 +131,22 @@ public final class KeyringGroup {
     out.println(names.isEmpty() ? "No keys found in the keyring." : "Keys in the keyring:");
     names.forEach(name -> out.println("- " + name));
   }
+
+  /** Opens the keyring that the settings name; empty if its folder does not exist. */
+  public static Optional<Keyring> existing(Settings settings) {
+    return settings.systemKeyring() == null && !Files.isDirectory(settings.keyringFolder())
+        ? Optional.empty()
+        : Optional.of(keyring(settings));
+  }
+
+  /** Returns the identity in the keyring; empty if there is no keyring or no secret. */
+  public static Optional<Identity> nodeIdentity(Settings settings) {
+    boolean isLocked =
+        settings.systemKeyring() == null && settings.text(Setting.KEYRING_SECRET).isEmpty();
+    return isLocked || settings.isOn(Setting.NO_KEYRING)
+        ? Optional.empty()
+        : existing(settings)
+            .flatMap(keyring -> keyring.get(Keyring.NODE_IDENTITY_KEY))
+            .map(Identity::fromStored);
+  }
 }

@@ -13,6 +13,7 @@ final class FindingPrinter implements Observer {
   private final Console console;
   private long printedNanos = System.nanoTime();
   private long count;
+  private boolean hasDamage;
 
   FindingPrinter(Console console) {
     this.console = console;
@@ -21,6 +22,7 @@ final class FindingPrinter implements Observer {
   @Override
   public void found(Finding finding) {
     count++;
+    hasDamage |= finding.kind() != Finding.Kind.RULE;
     console.out().println(ControlCharacters.escape(finding.toString()));
   }
 
@@ -34,5 +36,9 @@ final class FindingPrinter implements Observer {
 
   long count() {
     return count;
+  }
+
+  boolean hasDamage() {
+    return hasDamage;
   }
 }

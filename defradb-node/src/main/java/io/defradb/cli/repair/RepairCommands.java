@@ -72,7 +72,10 @@ public final class RepairCommands {
       VerifyRequest.run(call, rate.orElse(null), printer);
     }
     if (printer.count() > 0) {
-      throw new CommandException("the store is damaged: stop the node, and run `defradb repair`");
+      throw new CommandException(
+          printer.hasDamage()
+              ? "the store is damaged: stop the node, and run `defradb repair`"
+              : "the store is intact, but the documents above break rules of their types: update or delete them");
     }
     call.console().out().println("No damage found.");
   }

@@ -20,7 +20,8 @@ final class LoginSettingsReader {
         settings.isOn(Setting.REQUIRE_AUTH),
         settings.tokenLifetimeMax(),
         oidc(settings),
-        settings.path(Setting.TLS_CLIENT_CA));
+        settings.path(Setting.TLS_CLIENT_CA),
+        NodeConfigs.names(settings, Setting.TRUSTED_PROXIES));
   }
 
   private static @Nullable OidcSettings oidc(Settings settings) {

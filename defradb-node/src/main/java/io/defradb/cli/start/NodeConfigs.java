@@ -102,7 +102,7 @@ public final class NodeConfigs {
         time(settings, Setting.SLOW_QUERY));
   }
 
-  private static List<String> names(Settings settings, Setting setting) {
+  static List<String> names(Settings settings, Setting setting) {
     return settings.list(setting).stream().filter(name -> !name.isEmpty()).toList();
   }
 

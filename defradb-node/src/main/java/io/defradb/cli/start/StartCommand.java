@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,6 +54,7 @@ public final class StartCommand {
           Setting.REQUIRE_AUTH,
           Setting.TLS_CLIENT_CA,
           Setting.TOKEN_LIFETIME,
+          Setting.TRUSTED_PROXIES,
           Setting.ALLOWED_ORIGINS,
           Setting.BACKUP_FOLDER,
           Setting.DEFAULT_KEY_TYPE,
@@ -108,10 +108,6 @@ public final class StartCommand {
           ErrorCode.STORAGE_LOCKED,
           "Another node uses this root directory; choose another one with --rootdir");
 
-  /** Errors that another start with the same settings would repeat. */
-  private static final Set<ErrorCode> OF_SETTINGS =
-      Set.of(ErrorCode.ADDRESS_IN_USE, ErrorCode.INVALID_CONFIG);
-
   private StartCommand() {}
 
   public static Command command() {
@@ -124,6 +120,7 @@ public final class StartCommand {
                                 "identity",
                                 "Identity that starts the node: a private key file or key in hex")
                             .withShorthand('i'),
+                        Flag.on("new-store", "Start empty although this node has had a store"),
                         Flag.text("join", "Token of a fleet to join, also in DEFRA_JOIN")))
                 .toArray(Flag[]::new));
   }
@@ -138,25 +135,34 @@ public final class StartCommand {
     NodeConfig config = NodeConfigs.of(settings, natives());
     String joinToken = settings.joinToken().orElse(null);
     StartChecks.requireUsableFolder(config);
-    List<String> warnings = StartWarnings.of(settings, config);
-    boolean isFirst = settings.writeConfigFile();
+    List<String> warnings = StartWarnings.of(settings, config, call.isOn("new-store"));
+    var attempt = new StartAttempt(settings, config);
+    attempt.begin(call.isOn("new-store"));
     Logger log = Loggers.get("cli");
     var hook = ShutdownHook.install(log);
     log.info("Starting DefraDB");
     warnings.forEach(log::warn);
     endWithoutMemory(call.console().err());
     try (hook;
-        DefraNode node = DefraNode.start(config, joinToken)) {
+        DefraNode node = start(config, joinToken, attempt)) {
+      attempt.succeeded(log);
       ReadyFile.create(call.console());
       hook.started(node);
       node.awaitStop();
     } catch (InterruptedException stop) {
       Thread.currentThread().interrupt();
     } catch (DefraException failure) {
-      if (isFirst && OF_SETTINGS.contains(failure.code())) {
-        settings.deleteConfigFile(); // or later starts and clients would read invalid values
-      }
       Optional.ofNullable(ADVICE.get(failure.code())).ifPresent(log::error);
+      throw failure;
+    }
+  }
+
+  private static DefraNode start(
+      NodeConfig config, @Nullable String joinToken, StartAttempt attempt) {
+    try {
+      return DefraNode.start(config, joinToken);
+    } catch (RuntimeException failure) {
+      attempt.failed(failure);
       throw failure;
     }
   }

@@ -2,10 +2,13 @@ package io.defradb.http.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.error.DefraException;
-import io.defradb.http.HttpCall;
+import io.defradb.http.Response;
+import io.defradb.http.login.ApiKey;
 import io.defradb.json.JsonTrees;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -45,6 +48,18 @@ final class AuditDetails {
           "topic",
           "trusted",
           "history",
+          "inherit",
+          "keys",
+          "member",
+          "owner",
+          "policyid",
+          "order",
+          "id",
+          "ended",
+          "formerowner",
+          "changed",
+          "recordfound",
+          "existedalready",
           "partition",
           "targetactor",
           "write");
@@ -56,10 +71,10 @@ final class AuditDetails {
   private AuditDetails() {}
 
   /** Returns query parameters, top-level fields of the body, its peer and its types, by name. */
-  static Map<String, String> of(HttpCall.Request request) {
+  static Map<String, String> of(Map<String, List<String>> query, byte[] body) {
     Map<String, String> details = new TreeMap<>();
-    request.query().forEach((name, values) -> add(details, name, values.get(0)));
-    byte[] body = request.body();
+    query.forEach((name, values) -> add(details, name, values.get(0)));
+
     try {
       if (body.length > BODY_BYTES_MAX) {
         details.put("omitted", "the body is too large");
@@ -71,6 +86,25 @@ final class AuditDetails {
       add(details, "types", types(new String(body, StandardCharsets.UTF_8)));
       return details;
     }
+  }
+
+  /** Returns the names and IDs at the top of a successful response, such as those of a new key. */
+  static Map<String, String> ofResult(Response response) {
+    if (response instanceof Response.Uncached uncached) {
+      return ofResult(uncached.response());
+    }
+    Map<String, String> details = new TreeMap<>();
+    if (response instanceof Response.Buffered body
+        && body.status() < 400
+        && body.length() <= BODY_BYTES_MAX) {
+      try {
+        JsonTrees.parseFirst(Arrays.copyOf(body.bytes(), body.length()))
+            .properties()
+            .forEach(field -> add(details, field.getKey(), text(field.getValue())));
+      } catch (IOException | DefraException notJson) { // Such a response names nothing.
+      }
+    }
+    return details;
   }
 
   private static void addBody(Map<String, String> details, JsonNode json) {
@@ -119,7 +153,9 @@ final class AuditDetails {
   }
 
   private static void add(Map<String, String> details, String name, String value) {
-    if (NAMES.contains(name.toLowerCase(Locale.ROOT)) && !value.isEmpty()) {
+    if (NAMES.contains(name.toLowerCase(Locale.ROOT))
+        && !value.isEmpty()
+        && ApiKey.idOf(value) == null) {
       // An endpoint may read either of two arguments with one name, so neither hides the other.
       details.merge(
           name,

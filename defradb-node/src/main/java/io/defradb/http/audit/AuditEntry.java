@@ -12,9 +12,11 @@ import io.defradb.http.RequestSummary;
 import io.defradb.http.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +34,8 @@ final class AuditEntry implements Auditor.Entry {
   private final RequestSummary request;
   private Credentials caller = Credentials.ANONYMOUS;
   private ObservedRights rights = new ObservedRights(CollectionRights.ALL);
-  private Map<String, String> details = Map.of();
+  private final Map<String, String> details = new TreeMap<>();
+  private @Nullable String keyId;
   private @Nullable String loginFailure;
   private boolean isAdmitted;
   private boolean isDenied;
@@ -74,8 +77,19 @@ final class AuditEntry implements Auditor.Entry {
           "MaxBytes",
           AuditDetails.BODY_BYTES_MAX);
     }
-    if (AuditEvent.of(operation).level == AuditSettings.Level.ADMIN) {
-      details = AuditDetails.of(received);
+    noteArguments(received.query(), received.body());
+  }
+
+  @Override
+  public void noteKey(@Nullable String id) {
+    keyId = id;
+  }
+
+  @Override
+  public void noteArguments(Map<String, List<String>> query, byte[] body) {
+    if (AuditEvent.of(Objects.requireNonNull(request.operation())).level
+        == AuditSettings.Level.ADMIN) {
+      details.putAll(AuditDetails.of(query, body));
     }
   }
 
@@ -86,14 +100,15 @@ final class AuditEntry implements Auditor.Entry {
       return;
     }
     String user = caller.principal().did();
-    // A caller that was rejected at its login can choose any name.
     if (!isAdmitted
-        && !log.takesRejection(request.address(), caller.login().isEmpty() ? "" : user)) {
+        && caller.login().isEmpty()
+        && !log.takesRejection(request.address(), Objects.requireNonNullElse(keyId, user))) {
       return;
     }
     JsonWriter line = log.line(event.word());
     optional(line, "user", user);
     optional(line, "login", caller.login());
+    optional(line, "key", keyId);
     line.name("address").string(request.address().getHostAddress());
     line.name("method").string(request.method());
     optional(line, "path", request.path());
@@ -102,13 +117,21 @@ final class AuditEntry implements Auditor.Entry {
     }
     names(line, "read", rights.read);
     names(line, "written", rights.written);
+    names(line, "documents", rights.denied);
+    if (event == AuditEvent.RIGHTS || event == AuditEvent.ADMIN) {
+      AuditDetails.ofResult(response).forEach(details::putIfAbsent);
+    }
     if (!details.isEmpty()) {
       line.name("details").beginObject();
       details.forEach((name, value) -> line.name(name).string(value));
       line.endObject();
     }
     optional(line, "reason", loginFailure);
-    log.write(line.name("status").number(response.status()).name("ok").bool(isSuccess(response)));
+    log.write(
+        line.name("status")
+            .number(response.status())
+            .name("ok")
+            .bool(event != AuditEvent.DENIED && isSuccess(response)));
   }
 
   private @Nullable AuditEvent event(int status) {

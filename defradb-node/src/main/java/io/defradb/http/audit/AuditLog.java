@@ -12,6 +12,8 @@ import io.defradb.logging.Loggers;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +35,9 @@ public final class AuditLog implements Auditor {
   /** Callers without rights must not be able to fill the disk. */
   private static final int REJECTIONS_PER_MINUTE_MAX = 60;
 
+  private static final int BLOCK_BYTES = 4096;
+  private static final int LINE_BYTES_MAX = 1 << 20;
+
   private final AuditSettings settings;
   private final InstantSource clock;
   private final MinuteCounts rejections;
@@ -44,7 +49,7 @@ public final class AuditLog implements Auditor {
     this.settings = settings;
     this.clock = clock;
     this.rejections = new MinuteCounts(clock);
-    this.hasPartialLine = endsWithinLine(settings.file());
+    this.hasPartialLine = endsWithinLine(settings.file()) && !removePartialLine();
     try {
       append(line("start").name("level").string(settings.level().name().toLowerCase(Locale.ROOT)));
     } catch (IOException failure) {
@@ -73,6 +78,36 @@ public final class AuditLog implements Auditor {
     }
   }
 
+  /** Truncates the file after its last complete line, and returns whether it has done so. */
+  private boolean removePartialLine() {
+    try (var file =
+        FileChannel.open(settings.file(), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      long from = Math.max(0, file.size() - LINE_BYTES_MAX);
+      String tail =
+          new String(
+              Channels.newInputStream(file.position(from)).readAllBytes(),
+              StandardCharsets.ISO_8859_1);
+      int end = tail.lastIndexOf('\n') + 1;
+      if (end == 0 && (from > 0 || !tail.startsWith("{"))) {
+        return false; // this log has not written the file
+      }
+      file.truncate(from + end);
+      return true;
+    } catch (IOException appendOnly) {
+      return false;
+    }
+  }
+
+  @Override
+  public boolean isWritable() {
+    try {
+      requireWritable();
+      return true;
+    } catch (DefraException failure) {
+      return false;
+    }
+  }
+
   @Override
   public Auditor.Entry begin(RequestSummary request) {
     return new AuditEntry(this, request);
@@ -82,12 +117,23 @@ public final class AuditLog implements Auditor {
     return level.compareTo(settings.level()) <= 0;
   }
 
-  /** Counts a rejected request, and returns whether it is recorded. */
-  boolean takesRejection(InetAddress address, String user) {
-    int count = rejections.add(MinuteCounts.keyOf(address) + " " + user);
+  /**
+   * Counts a request that was rejected without a login, and returns whether it is recorded. The
+   * first rejection of each subject in a minute has a second limit, so that one client cannot hide
+   * others behind its address.
+   *
+   * @param subject the ID of an API key, a principal, or empty
+   */
+  boolean takesRejection(InetAddress address, String subject) {
+    String source = MinuteCounts.keyOf(address);
+    if (!subject.isEmpty()
+        && rejections.add(source + " " + subject) == 1
+        && rejections.add(source + "/subjects") <= REJECTIONS_PER_MINUTE_MAX) {
+      return true;
+    }
+    int count = rejections.add(source);
     if (count == REJECTIONS_PER_MINUTE_MAX + 1) {
-      JsonWriter line = line("rejections-omitted").name("address").string(address.getHostAddress());
-      write(user.isEmpty() ? line : line.name("user").string(user));
+      write(line("rejections-omitted").name("address").string(address.getHostAddress()));
     }
     return count <= REJECTIONS_PER_MINUTE_MAX;
   }
@@ -125,7 +171,8 @@ public final class AuditLog implements Auditor {
   private synchronized void resume() {
     try {
       if (lost > 0) {
-        append(line("resumed").name("lost").number(lost));
+        // The padding fails while only the rest of the last block is free.
+        append(line("resumed").name("lost").number(lost), BLOCK_BYTES);
         lost = 0;
       }
     } catch (IOException failure) {
@@ -134,18 +181,28 @@ public final class AuditLog implements Auditor {
     }
   }
 
-  private synchronized void append(JsonWriter line) throws IOException {
+  private void append(JsonWriter line) throws IOException {
+    append(line, 0);
+  }
+
+  private synchronized void append(JsonWriter line, int blanks) throws IOException {
     byte[] json = line.endObject().toBytes();
-    ByteBuffer bytes = ByteBuffer.allocate(json.length + 2);
+    ByteBuffer bytes = ByteBuffer.allocate(json.length + blanks + 2);
     if (hasPartialLine) {
       bytes.put((byte) '\n');
     }
-    bytes.put(json).put((byte) '\n').flip();
+    bytes
+        .put(json)
+        .put(" ".repeat(blanks).getBytes(StandardCharsets.US_ASCII))
+        .put((byte) '\n')
+        .flip();
     try (var file = Files.newByteChannel(settings.file(), APPEND, PrivateFiles.file())) {
       while (bytes.hasRemaining()) {
         file.write(bytes);
         hasPartialLine = bytes.hasRemaining();
       }
+    } finally {
+      hasPartialLine = hasPartialLine && !removePartialLine();
     }
   }
 }

@@ -13,6 +13,10 @@ final class ObservedRights implements CollectionRights {
 
   final Set<String> read = ConcurrentHashMap.newKeySet();
   final Set<String> written = ConcurrentHashMap.newKeySet();
+
+  /** The denied documents, each as its collection, a slash and its DocID. */
+  final Set<String> denied = ConcurrentHashMap.newKeySet();
+
   volatile boolean isDenied;
 
   private final CollectionRights rights;
@@ -29,6 +33,11 @@ final class ObservedRights implements CollectionRights {
   @Override
   public boolean mayWrite(String collection) {
     return rights.mayWrite(collection);
+  }
+
+  @Override
+  public boolean isWithin(CollectionRights other) {
+    return rights.isWithin(other);
   }
 
   @Override
@@ -51,6 +60,11 @@ final class ObservedRights implements CollectionRights {
   @Override
   public void noteDenial() {
     isDenied = true;
+  }
+
+  @Override
+  public void noteDenial(String collection, String docId) {
+    note(denied, collection + "/" + docId, false);
   }
 
   private void note(Set<String> names, String collection, boolean isAllowed) {

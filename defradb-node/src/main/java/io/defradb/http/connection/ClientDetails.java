@@ -16,6 +16,7 @@ final class ClientDetails {
             ? remote.getAddress()
             : InetAddress.getLoopbackAddress(),
         isLocal(ctx),
+        hasTls || isLocal(ctx),
         hasTls ? TlsContext.clientCertificate(ctx.pipeline()) : null);
   }
 

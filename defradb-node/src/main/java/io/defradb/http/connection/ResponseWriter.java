@@ -194,6 +194,8 @@ final class ResponseWriter {
     var response = new DefaultHttpResponse(version(request), HttpResponseStatus.OK);
     HttpHeaders headers = response.headers();
     headers.set(CONTENT_TYPE, stream.contentType());
+    headers.set("X-Accel-Buffering", "no"); // nginx would otherwise hold items back
+
     common(request, headers, isKept);
     if (stream.contentType().equals(Operation.EVENT_STREAM)) {
       headers.set(CACHE_CONTROL, "no-cache");

@@ -59,7 +59,9 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
     }
     Credentials caller;
     try {
-      caller = audit.identify(logins.login(attempt(request, client)));
+      LoginCheck.Attempt attempt = attempt(request, client);
+      audit.noteKey(logins.keyId(attempt));
+      caller = audit.identify(logins.login(attempt));
     } catch (DefraException rejected) {
       boolean asksAgain = logins.isRequired() && request.hasBasicLogin();
       return refused(rejection(rejected, asksAgain ? 401 : 403, audit));
@@ -71,6 +73,7 @@ record Admission(@Nullable Response refusal, Credentials caller, boolean mayChan
       try {
         httpApi.administration().require(caller.principal(), permission);
       } catch (DefraException refused) {
+        audit.noteArguments(request.query(), request.body());
         return refused(ErrorResponses.of(refused, Operation.ErrorForm.CODED));
       }
     }

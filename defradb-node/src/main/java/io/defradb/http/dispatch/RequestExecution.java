@@ -46,7 +46,7 @@ public final class RequestExecution {
 
   private final ServerContext server;
   private final ReceivedRequest request;
-  private final Client client;
+  private final Client peer;
   private final Receiver receiver;
   private final ApiDeployment apiDeployment;
   private final RunningQuery query;
@@ -54,10 +54,10 @@ public final class RequestExecution {
   private volatile Auditor.Entry audit = Auditor.Entry.NONE;
 
   public RequestExecution(
-      ServerContext server, ReceivedRequest request, Client client, Receiver receiver) {
+      ServerContext server, ReceivedRequest request, Client peer, Receiver receiver) {
     this.server = server;
     this.request = request;
-    this.client = client;
+    this.peer = peer;
     this.receiver = receiver;
     this.apiDeployment = server.served().get();
     this.query = new RunningQuery(server, apiDeployment);
@@ -279,6 +279,8 @@ public final class RequestExecution {
     }
     long admittedNanos = System.nanoTime();
     HttpApi httpApi = apiDeployment.httpApi();
+    Client client =
+        ForwardedClient.of(request, peer, server.settings().tls() != null, httpApi.logins());
     var summary =
         new RequestSummary(
             request.method(),
@@ -300,6 +302,7 @@ public final class RequestExecution {
       return admission.refusal();
     }
     if (session != null && !session.serves(admission.principal())) {
+      audit.noteDenial();
       throw TransactionSession.invalid();
     }
     Endpoint endpoint = match.endpoint();
@@ -313,7 +316,10 @@ public final class RequestExecution {
           permission,
           () -> httpApi.administration().require(admission.principal(), permission));
     }
-    HttpCall.Request received = request.asCallRequest(client.isLocal());
+    if (session != null) {
+      session.checkAtCommit(admission.caller());
+    }
+    HttpCall.Request received = request.asCallRequest(client.isLocal(), client.isConfidential());
     audit.admit(received);
     listing.begin(summary, admission.principal().did(), request.startNanos());
     var call =

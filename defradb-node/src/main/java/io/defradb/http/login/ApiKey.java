@@ -72,6 +72,11 @@ public record ApiKey(
         : null;
   }
 
+  /** Returns whether the key has not expired at a time. */
+  public boolean isValid(Instant now) {
+    return expires == null || expires.isAfter(now);
+  }
+
   boolean matches(String token) {
     return MessageDigest.isEqual(hash.unsafeArray(), hash(token));
   }

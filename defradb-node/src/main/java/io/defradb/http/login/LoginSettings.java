@@ -2,6 +2,7 @@ package io.defradb.http.login;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,12 +12,30 @@ import org.jspecify.annotations.Nullable;
  * @param tokenLifetimeMax how far in the future a token may expire; zero = no limit
  * @param oidc {@code null} = no OpenID provider
  * @param clientAuthorities a PEM file with the issuers of client certificates; {@code null} = none
+ * @param trustedProxies the addresses or networks, such as {@code 10.0.0.0/8}, whose headers {@code
+ *     X-Forwarded-For} and {@code X-Forwarded-Proto} are believed
  */
 public record LoginSettings(
     boolean isRequired,
     Duration tokenLifetimeMax,
     @Nullable OidcSettings oidc,
-    @Nullable Path clientAuthorities) {
+    @Nullable Path clientAuthorities,
+    List<String> trustedProxies) {
   /** Serves anonymous callers, and accepts tokens and API keys. */
   public static final LoginSettings OPTIONAL = new LoginSettings(false, Duration.ZERO, null, null);
+
+  /** Throws INVALID_CONFIG if a proxy is neither an address nor a network. */
+  public LoginSettings {
+    trustedProxies = List.copyOf(trustedProxies);
+    trustedProxies.forEach(TrustedProxies::parse);
+  }
+
+  /** Creates settings that trust no proxy. */
+  public LoginSettings(
+      boolean isRequired,
+      Duration tokenLifetimeMax,
+      @Nullable OidcSettings oidc,
+      @Nullable Path clientAuthorities) {
+    this(isRequired, tokenLifetimeMax, oidc, clientAuthorities, List.of());
+  }
 }

@@ -8,12 +8,14 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Role;
 import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,13 +24,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fleetRoles the roles of the node's fleet, which take precedence over the node's own
  */
-public record LoginStore(LocalState local, Map<String, Role> fleetRoles) {
+public record LoginStore(LocalState local, Map<String, Role> fleetRoles, InstantSource clock) {
   /** The principal that stands for every caller that has logged in. */
   public static final String EVERYBODY = "*";
 
   private static final String KEY = "k";
-  private static final String ROLE = "r";
-  private static final String GRANT = "g";
+  static final String ROLE = "r";
+  static final String GRANT = "g";
+  static final String BLOCKED = "b";
+  private static final String RETIRED = "x";
   private static final int VERSION = 1;
 
   /** The limit for each kind of record, since lists are returned whole. */
@@ -51,6 +55,17 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles) {
   public void add(ApiKey key) {
     key.roles().forEach(this::requireRole);
     put(KEY, key.id(), key.encode());
+    local.delete(Space.LOGIN, bytes(RETIRED + key.principal()));
+  }
+
+  /** Returns the keys that act as a principal. */
+  public List<ApiKey> keysOf(String principal) {
+    return keys().stream().filter(key -> key.principal().equals(principal)).toList();
+  }
+
+  /** Returns whether the last key of a principal was revoked. */
+  public boolean isRetired(String principal) {
+    return get(RETIRED, principal) != null;
   }
 
   /** Deletes a key. Throws KEY_NOT_FOUND. */
@@ -60,15 +75,19 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles) {
       throw new DefraException(ErrorCode.KEY_NOT_FOUND, "no API key has this ID");
     }
     local.delete(Space.LOGIN, bytes(KEY + id));
+    if (keysOf(key.principal()).stream().noneMatch(it -> it.isValid(clock.instant()))) {
+      local.put(Space.LOGIN, bytes(RETIRED + key.principal()), new byte[] {VERSION});
+    }
     return key;
   }
 
   public @Nullable Role role(String name) {
     Role shared = fleetRoles.get(name);
     byte[] stored = shared == null ? get(ROLE, name) : null;
-    if (stored == null) {
-      return shared;
-    }
+    return stored == null ? shared : decodeRole(stored);
+  }
+
+  static Role decodeRole(byte[] stored) {
     ByteSource in = source(stored);
     return new Role(names(in), names(in));
   }
@@ -83,6 +102,7 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles) {
   /** Creates or replaces a role of the node. */
   public void setRole(String name, Role role) {
     requireOwn(name);
+    remember(ROLE, name);
     put(ROLE, name, encode(List.of(role.read(), role.write())));
   }
 
@@ -93,54 +113,116 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles) {
   public void deleteRole(String name) {
     requireOwn(name);
     requireRole(name);
+    remember(ROLE, name);
     local.delete(Space.LOGIN, bytes(ROLE + name));
-    grants().keySet().forEach(principal -> withdraw(name, principal));
-    for (ApiKey key : keys()) {
-      Set<String> roles = new TreeSet<>(key.roles());
-      if (roles.remove(name)) {
-        put(
-            KEY,
-            key.id(),
-            new ApiKey(key.id(), key.name(), roles, key.hash(), key.created(), key.expires())
-                .encode());
-      }
-    }
+    list(GRANT)
+        .keySet()
+        .forEach(principal -> change(GRANT, principal, roles -> roles.remove(name)));
+    keys().forEach(key -> withdraw(name, key));
   }
 
   /** Returns the roles that are granted to exactly this principal. */
   public Set<String> granted(String principal) {
-    byte[] stored = get(GRANT, principal);
-    return stored == null ? new TreeSet<>() : names(source(stored));
+    return decodeNames(get(GRANT, principal));
   }
 
-  /** Returns the granted roles by principal. */
-  public Map<String, Set<String>> grants() {
-    Map<String, Set<String>> grants = new TreeMap<>();
-    list(GRANT).forEach((principal, stored) -> grants.put(principal, names(source(stored))));
-    return grants;
+  /**
+   * Returns the names of all roles of a login.
+   *
+   * @param carried the roles of its API key, or those in its token
+   */
+  public Set<String> rolesOf(String principal, Set<String> carried) {
+    Set<String> roles = new TreeSet<>(carried);
+    roles.removeAll(decodeNames(get(BLOCKED, principal)));
+    roles.addAll(granted(principal));
+    roles.addAll(granted(EVERYBODY));
+    return roles;
+  }
+
+  /** Returns the roles by principal, whether they are granted or belong to its API keys. */
+  public Map<String, Set<String>> holders() {
+    Map<String, Set<String>> holders = byPrincipal(GRANT);
+    keys()
+        .forEach(
+            key ->
+                holders
+                    .computeIfAbsent(key.principal(), any -> new TreeSet<>())
+                    .addAll(key.roles()));
+    return holders;
+  }
+
+  /** Returns, by principal, the roles that are ignored in its tokens. */
+  public Map<String, Set<String>> blocked() {
+    return byPrincipal(BLOCKED);
+  }
+
+  Map<String, Set<String>> byPrincipal(String kind) {
+    Map<String, Set<String>> roles = new TreeMap<>();
+    list(kind).forEach((principal, stored) -> roles.put(principal, decodeNames(stored)));
+    return roles;
   }
 
   /** Grants a role, and returns whether that is a change. */
   public boolean grant(String role, String principal) {
     requireRole(role);
-    Set<String> roles = granted(principal);
-    boolean isNew = roles.add(role);
-    put(GRANT, principal, encode(List.of(roles)));
-    return isNew;
+    change(BLOCKED, principal, roles -> roles.remove(role));
+    return change(GRANT, principal, roles -> roles.add(role));
   }
 
-  /** Revokes a grant, and returns whether that is a change. */
+  /** Takes a role from a principal and from its API keys, and returns whether that is a change. */
   public boolean withdraw(String role, String principal) {
-    Set<String> roles = granted(principal);
-    if (!roles.remove(role)) {
+    boolean isChanged = change(GRANT, principal, roles -> roles.remove(role));
+    for (ApiKey key : keysOf(principal)) {
+      isChanged |= withdraw(role, key);
+    }
+    return isChanged;
+  }
+
+  private boolean withdraw(String role, ApiKey key) {
+    Set<String> roles = new TreeSet<>(key.roles());
+    boolean isChanged = roles.remove(role);
+    if (isChanged) {
+      setRoles(key, roles);
+    }
+    return isChanged;
+  }
+
+  void setRoles(ApiKey key, Set<String> roles) {
+    put(
+        KEY,
+        key.id(),
+        new ApiKey(key.id(), key.name(), roles, key.hash(), key.created(), key.expires()).encode());
+  }
+
+  /**
+   * Ignores a role in the tokens of a principal until it is granted, and returns whether that is a
+   * change.
+   */
+  public boolean block(String role, String principal) {
+    return change(BLOCKED, principal, roles -> roles.add(role));
+  }
+
+  /** Changes the roles in a record. {@code change} returns whether it has altered them. */
+  boolean change(String kind, String principal, Predicate<Set<String>> change) {
+    Set<String> roles = decodeNames(get(kind, principal));
+    if (!change.test(roles)) {
       return false;
     }
+    remember(kind, principal);
     if (roles.isEmpty()) {
-      local.delete(Space.LOGIN, bytes(GRANT + principal));
+      local.delete(Space.LOGIN, bytes(kind + principal));
     } else {
-      put(GRANT, principal, encode(List.of(roles)));
+      put(kind, principal, encode(List.of(roles)));
     }
     return true;
+  }
+
+  private void remember(String kind, String name) {
+    new LoginHistory(local).add(clock.instant(), kind + name, get(kind, name));
+  }
+
+  static Set<String> decodeNames(byte @Nullable [] stored) {
+    return stored == null ? new TreeSet<>() : names(source(stored));
   }
 
   private void requireRole(String name) {
@@ -159,7 +241,7 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles) {
     }
   }
 
-  private byte @Nullable [] get(String kind, String name) {
+  byte @Nullable [] get(String kind, String name) {
     return local.get(Space.LOGIN, bytes(kind + name));
   }
 

@@ -12,20 +12,22 @@ import io.defradb.http.Credentials;
 import io.defradb.http.LoginCheck;
 import io.defradb.http.LoginException;
 import io.defradb.identity.BearerTokens;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,7 @@ public final class Logins implements LoginCheck {
   private final Supplier<Map<String, Role>> fleetRoles;
   private final InstantSource clock;
   private final FailedLogins failures;
+  private final TrustedProxies proxies;
   private final @Nullable OidcTokens oidc;
 
   /**
@@ -65,12 +68,23 @@ public final class Logins implements LoginCheck {
     this.fleetRoles = fleetRoles;
     this.clock = clock;
     this.failures = new FailedLogins(clock);
+    this.proxies = new TrustedProxies(settings.trustedProxies());
     this.oidc = settings.oidc() == null ? null : new OidcTokens(settings.oidc());
   }
 
   /** Returns the keys and roles as a transaction sees them. */
   public LoginStore store(Transaction transaction) {
-    return new LoginStore(transaction.local(), fleetRoles.get());
+    return new LoginStore(transaction.local(), fleetRoles.get(), clock);
+  }
+
+  /** Returns whether the tokens of a principal can name roles. */
+  public boolean carriesRoles(String principal) {
+    return oidc != null && principal.startsWith("did:oidc:");
+  }
+
+  @Override
+  public boolean isTrustedProxy(InetAddress address) {
+    return proxies.contains(address);
   }
 
   @Override
@@ -94,13 +108,19 @@ public final class Logins implements LoginCheck {
     if (authorization != null && !authorization.isEmpty()) {
       String token = token(authorization);
       Supplier<Login> check = () -> verify(token, attempt.host());
-      return admit(
-          isLimited(token) ? failures.check(attempt.address(), token, check) : check.get());
+      return admit(isLimited(token) ? failures.check(attempt.address(), check) : check.get());
     }
     X509Certificate certificate = attempt.certificate();
     return certificate == null
         ? Credentials.ANONYMOUS
         : admit(CertificateLogin.of(certificate, clock.instant()));
+  }
+
+  @Override
+  public @Nullable String keyId(Attempt attempt) {
+    String authorization = attempt.authorization();
+    String id = authorization == null ? null : ApiKey.idOf(token(authorization));
+    return id != null && id.chars().allMatch(HexFormat::isHexDigit) ? id : null;
   }
 
   /**
@@ -113,7 +133,7 @@ public final class Logins implements LoginCheck {
   /** Returns the token of a header: with or without the word Bearer, or the password of Basic. */
   private static String token(String authorization) {
     if (!authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {
-      return authorization.startsWith(BEARER)
+      return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
           ? authorization.substring(BEARER.length())
           : authorization;
     }
@@ -173,7 +193,23 @@ public final class Logins implements LoginCheck {
         login.principal().with(rights),
         login.validFor(),
         login.kind(),
-        () -> rights.equals(rights(login)));
+        () -> rights.equals(rights(login)),
+        new Retained(
+            this,
+            new Login(login.principal(), login.kind(), login.roles(), null, login.keyId()),
+            rights));
+  }
+
+  /**
+   * Tests whether a login has lost none of some rights. It is equal for all requests of that login.
+   */
+  private record Retained(Logins logins, Login login, CollectionRights rights)
+      implements BooleanSupplier {
+    @Override
+    public boolean getAsBoolean() {
+      CollectionRights now = logins.rights(login);
+      return now != null && rights.isWithin(now);
+    }
   }
 
   /**
@@ -196,11 +232,7 @@ public final class Logins implements LoginCheck {
         return CollectionRights.ALL;
       }
       List<Role> roles =
-          Stream.of(
-                  key == null ? login.roles() : key.roles(),
-                  store.granted(login.principal().did()),
-                  store.granted(LoginStore.EVERYBODY))
-              .flatMap(Set::stream)
+          store.rolesOf(login.principal().did(), key == null ? login.roles() : key.roles()).stream()
               .map(store::role)
               .filter(Objects::nonNull)
               .toList();

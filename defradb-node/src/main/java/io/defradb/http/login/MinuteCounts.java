@@ -40,11 +40,6 @@ public final class MinuteCounts {
     return next.count;
   }
 
-  synchronized int count(String key) {
-    Window current = current(key);
-    return current == null ? 0 : current.count;
-  }
-
   private @Nullable Window current(String key) {
     Window window = windows.get(key);
     return window != null && Math.abs(clock.millis() - window.startMillis) < WINDOW.toMillis()

@@ -88,7 +88,7 @@ public record ReceivedRequest(
     return path.equals(API) || path.startsWith(API + "/");
   }
 
-  Map<String, List<String>> query() {
+  public Map<String, List<String>> query() {
     return QueryStringParser.parse(head.uri());
   }
 
@@ -126,13 +126,14 @@ public record ReceivedRequest(
   /**
    * Returns the request as endpoints see it, with the body in UTF-8.
    *
-   * @param isLocal whether the connection comes from the node's machine
+   * @param isLocal see {@link HttpCall.Request}, also for {@code isConfidential}
    * @throws DefraException the body or a parameter is in another encoding
    */
-  public HttpCall.Request asCallRequest(boolean isLocal) {
+  public HttpCall.Request asCallRequest(boolean isLocal, boolean isConfidential) {
     try {
       byte[] text = TextEncoding.toUtf8(body);
-      return new HttpCall.Request(method(), path(), query(), this::header, text, isLocal);
+      return new HttpCall.Request(
+          method(), path(), query(), this::header, text, isLocal, isConfidential);
     } catch (MalformedTextException e) {
       throw new DefraException(ErrorCode.INVALID_ARGUMENT, "cannot read the request body", e);
     }

@@ -80,17 +80,25 @@ class FlagParserTest {
     assertThatThrownBy(() -> parse("--encrypt=maybe"))
         .hasMessage(
             "invalid argument \"maybe\" for \"-e, --encrypt\" flag: strconv.ParseBool: parsing"
-                + " \"maybe\": invalid syntax");
+                + " \"maybe\": invalid syntax; give true or false");
   }
 
   @Test
   void givenAValueOfAnotherKind_whenParsed_thenTheTextIsTheReferences() {
-    refuses("--tries=x", "strconv.ParseInt: parsing \"x\": invalid syntax");
-    refuses("--tries=1.5", "strconv.ParseInt: parsing \"1.5\": invalid syntax");
-    refuses("--pauses=1,y", "strconv.Atoi: parsing \"y\": invalid syntax");
-    refuses("--wait=x", "time: invalid duration \"x\"");
-    refuses("--wait=5", "time: missing unit in duration \"5\"");
-    refuses("--wait=5x", "time: unknown unit \"x\" in duration \"5x\"");
+    refuses(
+        "--tries=x", "strconv.ParseInt: parsing \"x\": invalid syntax; give an integer of 64 bits");
+    refuses(
+        "--tries=1.5",
+        "strconv.ParseInt: parsing \"1.5\": invalid syntax; give an integer of 64 bits");
+    refuses(
+        "--pauses=1,y", "strconv.Atoi: parsing \"y\": invalid syntax; give an integer of 64 bits");
+    refuses("--wait=x", "time: invalid duration \"x\"; give a duration such as 30s, 5m or 1h30m");
+    refuses(
+        "--wait=5",
+        "time: missing unit in duration \"5\"; give a duration such as 30s, 5m or 1h30m");
+    refuses(
+        "--wait=5x",
+        "time: unknown unit \"x\" in duration \"5x\"; give a duration such as 30s, 5m or 1h30m");
     assertThat(parse("--tries=-3", "--pauses=1,2", "--wait=1h2m3.5s").flags())
         .containsEntry("tries", List.of("-3"))
         .containsEntry("pauses", List.of("1", "2"))

@@ -335,4 +335,10 @@ class SettingsTest {
     var console = new Console(InputStream.nullInputStream(), nowhere, nowhere, environment, folder);
     return Settings.of(new Call(console, List.of("defradb"), List.of(), given));
   }
+
+  @Test
+  void givenLinesThatEndWithCr_thenNoCommentOrValueSwallowsThemUnnoticed() {
+    assertThat(DotEnv.entries("# secrets\rA=one\rB=two\r").get("A").alteration())
+        .isEqualTo(DotEnv.Alteration.RETURN);
+  }
 }

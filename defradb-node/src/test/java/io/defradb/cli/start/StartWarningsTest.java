@@ -90,7 +90,9 @@ class StartWarningsTest {
         .containsExactly(
             "Unknown setting, ignored: DEFRA_ACP_NODE_ENABLED",
             "Unknown setting, ignored: api.allowed-origin",
-            "Unknown setting, ignored: store");
+            "Unknown setting, ignored: store",
+            "DEFRA_ACP_NODE_ENABLED is not a setting: did you mean DEFRA_ACP_NODE_ENABLE?",
+            "api.allowed-origin in config.yaml is not a setting: did you mean api.allowed-origins?");
   }
 
   private List<String> warnings() {
@@ -99,6 +101,13 @@ class StartWarningsTest {
     var nowhere = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     var console = new Console(InputStream.nullInputStream(), nowhere, nowhere, environment, root);
     var settings = Settings.of(new Call(console, List.of("defradb", "start"), List.of(), given));
-    return StartWarnings.of(settings, NodeConfigs.of(settings, null));
+    return StartWarnings.of(settings, NodeConfigs.of(settings, null), false);
+  }
+
+  @Test
+  void givenASecretFileThatDoesNotExist_thenItIsNamed() {
+    flags.put("secret-file", List.of("prod.evn"));
+
+    assertThat(warnings()).containsExactly("the secret file prod.evn does not exist");
   }
 }

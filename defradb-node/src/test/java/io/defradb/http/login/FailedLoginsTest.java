@@ -1,7 +1,7 @@
 package io.defradb.http.login;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.defradb.acp.Principal;
 import io.defradb.http.LoginException;
@@ -14,56 +14,41 @@ import org.junit.jupiter.api.Test;
 class FailedLoginsTest {
   private static final Login LOGIN =
       new Login(new Principal("did:apikey:a"), "api-key", Set.of(), null, null);
-  private static final String KNOWN = "defra_0000000000000001_secret";
-  private static final String OTHER = "defra_0000000000000002_secret";
 
   private Instant now = Instant.parse("2026-01-02T03:04:05Z");
   private final FailedLogins failures = new FailedLogins(() -> now);
 
-  private Login succeed(String address, String token) throws Exception {
-    return failures.check(InetAddress.getByName(address), token, () -> LOGIN);
+  private Throwable fail(String address) {
+    return catchThrowable(
+        () ->
+            failures.check(
+                InetAddress.getByName(address),
+                () -> {
+                  throw Login.wrong();
+                }));
   }
 
-  private void failTwentyTimes(String address, String token) {
+  private void failTwentyTimes(String address) {
     for (int i = 0; i < 20; i++) {
-      assertThatThrownBy(
-              () ->
-                  failures.check(
-                      InetAddress.getByName(address),
-                      token,
-                      () -> {
-                        throw Login.wrong();
-                      }))
-          .hasMessage("wrong credentials");
+      assertThat(fail(address)).hasMessage("wrong credentials");
     }
   }
 
   @Test
-  void givenTwentyFailures_thenOnlyNewCallersOfThatAddressWaitForAMinute() throws Exception {
-    succeed("127.0.0.1", KNOWN);
+  void givenTwentyFailures_thenOnlyWrongCredentialsOfThatAddressAreToldToWait() throws Exception {
+    failTwentyTimes("127.0.0.1");
 
-    failTwentyTimes("127.0.0.1", "guess");
-
-    assertThatThrownBy(() -> succeed("127.0.0.1", OTHER)).isInstanceOf(LoginException.class);
-    assertThat(succeed("127.0.0.1", KNOWN)).isEqualTo(LOGIN);
-    assertThat(succeed("127.0.0.2", OTHER)).isEqualTo(LOGIN);
+    assertThat(fail("127.0.0.1")).isInstanceOf(LoginException.class);
+    assertThat(failures.check(InetAddress.getByName("127.0.0.1"), () -> LOGIN)).isEqualTo(LOGIN);
+    assertThat(fail("127.0.0.2")).hasMessage("wrong credentials");
     now = now.plusSeconds(60);
-    assertThat(succeed("127.0.0.1", OTHER)).isEqualTo(LOGIN);
-  }
-
-  @Test
-  void givenAKnownCaller_thenGuessesInItsNameAreLimitedToo() throws Exception {
-    succeed("127.0.0.1", KNOWN);
-
-    failTwentyTimes("127.0.0.1", KNOWN);
-
-    assertThatThrownBy(() -> succeed("127.0.0.1", KNOWN)).isInstanceOf(LoginException.class);
+    assertThat(fail("127.0.0.1")).hasMessage("wrong credentials");
   }
 
   @Test
   void givenAddressesOfOneIpv6Network_thenTheyShareTheLimit() {
-    failTwentyTimes("2001:db8::1", "guess");
+    failTwentyTimes("2001:db8::1");
 
-    assertThatThrownBy(() -> succeed("2001:db8::2", OTHER)).isInstanceOf(LoginException.class);
+    assertThat(fail("2001:db8::2")).isInstanceOf(LoginException.class);
   }
 }

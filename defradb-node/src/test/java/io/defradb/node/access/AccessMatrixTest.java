@@ -342,6 +342,11 @@ class AccessMatrixTest {
       assertThat(call(stranger, "POST", "/collections/Note?upsert=true", upsert).body())
           .contains("error")
           .doesNotContain(olderId);
+      String byId = "{\"n\":2,\"_docID\":\"" + note.getValue() + "\"}";
+      assertThat(call(stranger, "POST", "/collections/Note?upsert=true", byId).body())
+          .contains("not found or not authorized");
+      assertThat(call(owner, "POST", "/collections/Note?upsert=true", byId).statusCode())
+          .isEqualTo(200);
       assertThat(call(owner, "POST", "/collections/Note?upsert=true", upsert).statusCode())
           .isEqualTo(200);
       assertThat(stranger.graphql(node, query)).contains("[]");

@@ -54,7 +54,8 @@ class BackupRotationTest {
     assertThat(rotate("node")).isEqualTo("[1]");
 
     cli.run("backup restore target --rootdir restored --as-of 2").ok();
-    assertThat(rotate("restored")).isEqualTo("[2]");
+    assertThat(rotate("restored")).as("only backup 2 has the undone item").isEqualTo("[]");
+    assertThat(rotate("restored")).isEqualTo("[3]");
   }
 
   @Test

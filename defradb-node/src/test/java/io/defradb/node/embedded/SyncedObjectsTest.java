@@ -8,18 +8,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.error.DefraException;
 import io.defradb.node.testing.SyncHub;
+import io.defradb.objects.CollectionName;
 import io.defradb.objects.Conflict;
 import io.defradb.objects.Filters;
 import io.defradb.objects.Id;
+import io.defradb.objects.Indexed;
 import io.defradb.objects.Query;
+import io.defradb.objects.ToOne;
 import io.defradb.objects.TypedCollection;
 import io.defradb.objects.Watch;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -267,5 +272,52 @@ class SyncedObjectsTest {
         .hasMessageContaining("transaction");
 
     assertThat(remote.get("a")).contains(task);
+  }
+
+  record Team(@Id String name) {}
+
+  @CollectionName("Task")
+  record TeamTask(
+      @Id String id, String status, String owner, @Indexed Integer rank, ToOne<Team> team) {}
+
+  @Test
+  void givenANewVersionWithARelation_whenItsTypesExtendTheHub_thenBothVersionsShareTheirObjects()
+      throws Exception {
+    var tasks = device.collection(TeamTask.class);
+    var teams = device.collection(Team.class);
+    teams.save(new Team("north"));
+    tasks.save(new TeamTask("a", "open", null, 3, ToOne.withId("north")));
+    assertThatThrownBy(() -> hub.client().addSchema(tasks.sdl())).hasMessageContaining("--extend");
+
+    JsonNode extended = hub.send("POST", "/schema?extend=true", tasks.sdl());
+
+    assertThat(hub.send("POST", "/schema?extend=true", tasks.sdl()))
+        .containsExactlyInAnyOrderElementsOf(extended);
+    try (Sync sync = device.sync().with(hub.address()).pushAndPull(tasks, teams).start()) {
+      sync.awaitSynced(PATIENCE);
+      remote.save(new Task("a", "done", null));
+      sync.awaitSynced(PATIENCE);
+    }
+    assertThat(tasks.list())
+        .containsExactly(new TeamTask("a", "done", null, 3, ToOne.withId("north")))
+        .isEqualTo(hub.client().collection(TeamTask.class).list());
+  }
+
+  @Test
+  void givenAnEvictedObject_whenItIsDeleted_thenTheErrorNamesTheEviction() throws Exception {
+    local.save(new Task("a", "open", null));
+    try (Sync sync = device.sync().with(hub.address()).pushAndPull(local).start()) {
+      sync.awaitSynced(PATIENCE);
+      device
+          .retention()
+          .policy("Task")
+          .evictAfter(Duration.ofSeconds(1))
+          .keeper(sync.status().peers().get(0))
+          .apply();
+      await().atMost(PATIENCE).until(() -> local.count() == 0);
+    }
+
+    assertThatThrownBy(() -> local.delete("a")).hasMessageContaining("evicted");
+    assertThat(local.delete("b")).isFalse();
   }
 }

@@ -26,14 +26,14 @@ class AuditTrailTest {
   @TempDir Path root;
 
   @Test
-  void givenALineThatAPowerFailureTruncated_whenStarted_thenTheNextRecordHasItsOwnLine()
+  void givenALineThatAPowerFailureTruncated_whenStarted_thenOnlyWholeLinesRemain()
       throws Exception {
-    Path file = Files.writeString(root.resolve("audit.jsonl"), "{\"time\":");
+    Path file = Files.writeString(root.resolve("audit.jsonl"), "{}\n{\"time\":");
 
     new LoginNode(root, Level.ADMIN).close();
 
-    assertThat(Files.readAllLines(file).get(0)).isEqualTo("{\"time\":");
-    assertThat(Files.readAllLines(file).get(1)).startsWith("{").contains("\"start\"");
+    assertThat(Files.readAllLines(file).get(0)).isEqualTo("{}");
+    assertThat(Files.readAllLines(file).get(1)).containsOnlyOnce("{").contains("\"start\"");
   }
 
   @ParameterizedTest
@@ -73,7 +73,9 @@ class AuditTrailTest {
               "{'event':'rights','user':'"
                   + node.owner.did()
                   + "','login':'token','address':'127.0.0.1','method':'POST',"
-                  + "'path':'/api/v0/api-keys','details':{'name':'shop','roles':'clerk'},'status':200,'ok':true}");
+                  + "'path':'/api/v0/api-keys','details':{'id':'"
+                  + key.substring(6, 22)
+                  + "','name':'shop','principal':'did:apikey:shop','roles':'clerk'},'status':200,'ok':true}");
       assertThat(lines)
           .filteredOn(line -> line.get("event").asText().equals("write"))
           .allSatisfy(

@@ -22,6 +22,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
@@ -47,6 +48,23 @@ class ObjectTransactionsTest extends ObjectStoreTests {
   void openAccounts() {
     accounts = store.collection(Account.class);
     accounts.save(ANN);
+  }
+
+  @Test
+  void givenTwoTransactionsThatSaveIfNothingMatches_whenTheyOverlap_thenOnlyOneSaves() {
+    var receipts = store.collection(Receipt.class);
+    Consumer<Runnable> book =
+        meanwhile ->
+            store.inTransaction(
+                any -> {
+                  boolean isFree = receipts.count() == 0;
+                  meanwhile.run();
+                  return isFree ? receipts.save(new Receipt(null, 1)) : null;
+                });
+
+    book.accept(() -> CompletableFuture.runAsync(() -> book.accept(() -> {})).join());
+
+    assertThat(receipts.count()).isOne();
   }
 
   @Test

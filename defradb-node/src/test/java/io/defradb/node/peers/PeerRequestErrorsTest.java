@@ -34,29 +34,34 @@ class PeerRequestErrorsTest {
     return response.body().strip();
   }
 
-  /** The expected texts were returned by the reference (v0.19.0). */
+  /** Up to the remedy, the expected texts were returned by the reference (v0.19.0). */
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "POST|/p2p/collections|5|number into Go value of type []string",
-        "POST|/p2p/collections|[5]|number into Go value of type string",
-        "DELETE|/p2p/documents|[true]|bool into Go value of type string",
-        "POST|/p2p/documents|'x'|string into Go value of type []string",
+        "POST|/p2p/collections|5|number into Go value of type []string" + "; give a JSON array",
+        "POST|/p2p/collections|[5]|number into Go value of type string" + "; give a JSON string",
+        "DELETE|/p2p/documents|[true]|bool into Go value of type string" + "; give a JSON string",
+        "POST|/p2p/documents|'x'|string into Go value of type []string" + "; give a JSON array",
         "POST|/p2p/documents/sync|{'collectionName':5}"
-            + "|number into Go struct field .collectionName of type string",
+            + "|number into Go struct field .collectionName of type string"
+            + "; give a JSON string",
         "POST|/p2p/documents/sync|{'docIDs':'x'}"
-            + "|string into Go struct field .docIDs of type []string",
+            + "|string into Go struct field .docIDs of type []string"
+            + "; give a JSON array",
         "POST|/p2p/documents/sync|{'docIDs':[{}]}"
-            + "|object into Go struct field .docIDs of type string",
+            + "|object into Go struct field .docIDs of type string"
+            + "; give a JSON string",
         "POST|/p2p/documents/sync|[]|array into Go value of type struct { CollectionName string"
             + " ^json:~^collectionName~^^; DocIDs []string ^json:~^docIDs~^^;"
-            + " Timeout string ^json:~^timeout~^^ }",
-        "POST|/ccip|{'data':'0x5b5d'}|array into Go value of type http.GraphQLRequest",
+            + " Timeout string ^json:~^timeout~^^ }; give a JSON object",
+        "POST|/ccip|{'data':'0x5b5d'}|array into Go value of type http.GraphQLRequest"
+            + "; give a JSON object",
         "POST|/ccip|{'data':'0x7b227175657279223a357d'}"
-            + "|number into Go struct field GraphQLRequest.query of type string",
-        "PATCH|/collections|{}|object into Go value of type string",
+            + "|number into Go struct field GraphQLRequest.query of type string"
+            + "; give a JSON string",
+        "PATCH|/collections|{}|object into Go value of type string" + "; give a JSON string",
       })
   void givenAValueOfAnotherType_whenSent_thenTheErrorIsThatOfTheReference(
       String method, String path, String body, String type) throws Exception {
@@ -72,12 +77,15 @@ class PeerRequestErrorsTest {
       value = {
         "POST|/p2p/compare|{'Limit':1.5}|number 1.5 into Go struct field compareRequest.Limit",
         "POST|/p2p/compare|{'Limit':100001}|the limit is out of range",
-        "POST|/p2p/compare|{'Info':{'Addrs':5}}|field compareRequest.Info.Addrs of type []string",
+        "POST|/p2p/compare|{'Info':{'Addrs':5}}|field compareRequest.Info.Addrs of type []string"
+            + "; give a JSON array",
         "POST|/p2p/documents/fetch|{'Documents':{}}|field fetchRequest.Documents",
-        "POST|/p2p/documents/fetch|{'Documents':[{'Heads':[5]}]}|Documents.Heads of type string",
+        "POST|/p2p/documents/fetch|{'Documents':[{'Heads':[5]}]}|Documents.Heads of type string"
+            + "; give a JSON string",
         "PUT|/changes/consumers/a|{'feedId':'x','seq':'1','ttlSeconds':9}|consumerRequest.seq",
         "PUT|/changes/consumers/a|{'feedId':'x','ttlSeconds':9}|must be an integer. Name: seq",
-        "POST|/schema/versions|{}|object into Go value of type []",
+        "POST|/schema/versions|{}|object into Go value of type []map[string]interface {}"
+            + "; give a JSON array",
       })
   void givenAnInvalidValue_whenSent_thenTheErrorNamesIt(
       String method, String path, String body, String text) throws Exception {

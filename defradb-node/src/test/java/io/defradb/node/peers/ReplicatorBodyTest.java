@@ -16,17 +16,30 @@ class ReplicatorBodyTest {
 
   @TempDir Path root;
 
-  /** The texts are those of the reference v0.19.0 for the same bodies. */
+  /** Up to the remedy, the texts are those of the reference v0.19.0 for the same bodies. */
   @Test
   void givenAValueOfTheWrongType_whenAReplicatorIsSetOrDeleted_thenTheErrorNamesIt()
       throws Exception {
     Map<String, String> errors = new LinkedHashMap<>();
-    errors.put("5", "json: cannot unmarshal number into Go value of type http.ReplicatorParams");
-    errors.put("{\"Info\":5}", FIELD + "ReplicatorParams.Info of type peer.addrInfoJson");
-    errors.put("{\"Info\":{\"ID\":5}}", FIELD + "ReplicatorParams.Info.ID of type string");
-    errors.put("{\"Info\":{\"Addrs\":5}}", FIELD + "ReplicatorParams.Info.Addrs of type []string");
-    errors.put("{\"Info\":{\"Addrs\":[5]}}", FIELD + "ReplicatorParams.Info.Addrs of type string");
-    errors.put("{\"Collections\":5}", FIELD + "ReplicatorParams.Collections of type []string");
+    errors.put(
+        "5",
+        "json: cannot unmarshal number into Go value of type http.ReplicatorParams"
+            + "; give a JSON object");
+    errors.put(
+        "{\"Info\":5}",
+        FIELD + "ReplicatorParams.Info of type peer.addrInfoJson" + "; give a JSON object");
+    errors.put(
+        "{\"Info\":{\"ID\":5}}",
+        FIELD + "ReplicatorParams.Info.ID of type string" + "; give a JSON string");
+    errors.put(
+        "{\"Info\":{\"Addrs\":5}}",
+        FIELD + "ReplicatorParams.Info.Addrs of type []string" + "; give a JSON array");
+    errors.put(
+        "{\"Info\":{\"Addrs\":[5]}}",
+        FIELD + "ReplicatorParams.Info.Addrs of type string" + "; give a JSON string");
+    errors.put(
+        "{\"Collections\":5}",
+        FIELD + "ReplicatorParams.Collections of type []string" + "; give a JSON array");
     errors.put("{\"Info\":null}", "empty peer ID");
     errors.put("{}", "empty peer ID");
     try (DefraNode node = DefraNode.start(TestNodes.networked(root, List.of()))) {

@@ -69,20 +69,45 @@ class SameAnswersTest {
     String wrong = "json: cannot unmarshal ";
     String path = " into Go struct field collectionVersion.";
     assertThat(patched(id.group(1), "Fields", "{}"))
-        .isEqualTo(wrong + "object" + path + "Fields of type []client.CollectionFieldDescription");
+        .isEqualTo(
+            wrong
+                + "object"
+                + path
+                + "Fields of type []client.CollectionFieldDescription"
+                + "; give a JSON array");
     assertThat(patched(id.group(1), "Sources", "5"))
-        .isEqualTo(wrong + "number" + path + "Sources of type []map[string]json.RawMessage");
+        .isEqualTo(
+            wrong
+                + "number"
+                + path
+                + "Sources of type []map[string]json.RawMessage"
+                + "; give a JSON array");
     assertThat(patched(id.group(1), "Sources/0", "true"))
-        .isEqualTo(wrong + "bool" + path + "Sources of type map[string]json.RawMessage");
+        .isEqualTo(
+            wrong
+                + "bool"
+                + path
+                + "Sources of type map[string]json.RawMessage"
+                + "; give a JSON object");
     assertThat(patched(id.group(1), "Sources/0", "{}"))
         .isEqualTo("failed to unmarshal collection json");
     assertThat(patched(id.group(1), "Sources/0/Query", "false"))
         .isEqualTo(
-            wrong + "bool into Go struct field QuerySource.Query of type request.selectJson");
+            wrong
+                + "bool into Go struct field QuerySource.Query of type request.selectJson"
+                + "; give a JSON object");
     assertThat(patched(id.group(1), "Sources/0/Transform", "false"))
-        .isEqualTo(wrong + "bool into Go struct field QuerySource.Transform of type model.Lens");
+        .isEqualTo(
+            wrong
+                + "bool into Go struct field QuerySource.Transform of type model.Lens"
+                + "; give a JSON object");
     assertThat(patched(id.group(1), "Policy", "\"x\""))
-        .isEqualTo(wrong + "string" + path + "Policy of type client.PolicyDescription");
+        .isEqualTo(
+            wrong
+                + "string"
+                + path
+                + "Policy of type client.PolicyDescription"
+                + "; give a JSON object");
     assertThat(patched(id.group(1), "Indexes/0", "[]")).contains("array" + path + "Indexes");
     assertThat(patched(id.group(1), "Sources/0/Transform", "{}")).isEmpty();
     assertThat(collection("V")).contains("\"Transform\":{\"Lenses\":null}");
@@ -173,7 +198,8 @@ class SameAnswersTest {
         "[] | expected JSON object",
         "{'T':{}} | expected JSON array",
         "{'T':[5]} | failed to decode JSON: json: cannot unmarshal number into Go value of type"
-            + " map[string]interface {}",
+            + " map[string]interface {}"
+            + "; give a JSON object",
         "{'T':[{'i':1} | EOF",
         "{'T':[{'i' | failed to decode JSON: unexpected EOF",
         "{'T':[{'i' 1}]} | failed to decode JSON: invalid character '1' after object key",

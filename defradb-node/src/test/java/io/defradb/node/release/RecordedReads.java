@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import org.assertj.core.api.SoftAssertions;
 
@@ -30,12 +31,18 @@ record RecordedReads(Path file) {
 
   /** Asserts that the node gives the recorded responses. */
   void check(SampleStore store) throws IOException, InterruptedException {
+    check(store, response -> response);
+  }
+
+  /** Asserts the recorded responses after the correction of a wrong result of the release. */
+  void check(SampleStore store, UnaryOperator<String> correction)
+      throws IOException, InterruptedException {
     List<String> lines = Files.readAllLines(file);
     var all = new SoftAssertions();
     for (int i = 0; i < lines.size(); i += 2) {
       all.assertThat(comparable(store.read(lines.get(i))))
           .as(lines.get(i))
-          .isEqualTo(comparable(lines.get(i + 1)));
+          .isEqualTo(comparable(correction.apply(lines.get(i + 1))));
     }
     all.assertAll();
   }

@@ -95,7 +95,15 @@ class ReleaseSamplesTest {
               folder, Map.of("DEFRA_TOKEN", Files.readString(samples.apiKey()).strip()));
       String command = "client collection docIDs --url " + node.host() + " --name ";
 
-      samples.reads("logins").check(new SampleStore(node.host()));
+      // The release did not list the API keys among the holders of their roles.
+      samples
+          .reads("logins")
+          .check(
+              new SampleStore(node.host()),
+              it ->
+                  it.replace(
+                      "\"principals\":[\"did:key",
+                      "\"principals\":[\"did:apikey:shop\",\"did:key"));
       assertThat(shop.run(command + "Order").json().toString()).contains("bae-");
       assertThat(shop.run(command + "Wage").error()).contains("no role of the caller may read");
     }

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.node.testing.SyncHub;
+import io.defradb.objects.Id;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -96,6 +99,24 @@ class EvictedDocumentsTest {
     evictAll("Pump");
     assertThat(edge.graphql("{Site{_count(pumps:{})}}").at("/Site/0/_count").asInt(-1)).isZero();
     assertThat(names(hub, "{Site{pumps{name}}}")).containsExactly("p");
+  }
+
+  @Test
+  void givenAnEvictedKey_whenChangedByAFilterOrAsAnObject_thenTheEvictionIsNamed()
+      throws Exception {
+    record Site(@Id String code, String name) {}
+    var sites = edge.client().collection(Site.class);
+    sites.save(new Site("n", "north"));
+    evictAll("Site");
+
+    assertThatThrownBy(() -> edge.graphql("mutation{delete_Site(filter:{code:{_eq:'n'}}){name}}"))
+        .hasMessageContaining("was evicted");
+    assertThatThrownBy(() -> sites.delete("n"))
+        .isInstanceOfSatisfying(
+            DefraException.class,
+            it -> assertThat(it.code()).isEqualTo(ErrorCode.DOCUMENT_EVICTED));
+    assertThatThrownBy(() -> sites.update("n", it -> it)).hasMessageContaining("was evicted");
+    assertThat(sites.delete("s")).isFalse();
   }
 
   private void evictAll(String collection) throws Exception {

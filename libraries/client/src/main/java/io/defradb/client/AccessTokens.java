@@ -75,7 +75,8 @@ final class AccessTokens implements Supplier<String> {
     String login = encode(client.id()) + ":" + encode(client.secret());
     String form =
         "grant_type=client_credentials"
-            + (client.scope().isEmpty() ? "" : "&scope=" + encode(client.scope()));
+            + (client.scope().isEmpty() ? "" : "&scope=" + encode(client.scope()))
+            + (client.audience().isEmpty() ? "" : "&audience=" + encode(client.audience()));
     HttpRequest request =
         HttpRequest.newBuilder(client.tokenUrl())
             .header(

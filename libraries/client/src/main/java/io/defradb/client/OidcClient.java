@@ -11,13 +11,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tokenUrl the provider's token endpoint: https, or http on loopback
  * @param scope empty = the provider's default
+ * @param audience the parameter {@code audience}, which Auth0 needs; empty = none
  */
-public record OidcClient(URI tokenUrl, String id, String secret, String scope) {
+public record OidcClient(URI tokenUrl, String id, String secret, String scope, String audience) {
   /** Throws {@code IllegalArgumentException} if the secret would travel unencrypted. */
   public OidcClient {
     if (!SecureUrls.isSecure(tokenUrl.toString())) {
       throw new IllegalArgumentException("the token endpoint needs https");
     }
+  }
+
+  /** Creates a client that requests no audience. */
+  public OidcClient(URI tokenUrl, String id, String secret, String scope) {
+    this(tokenUrl, id, secret, scope, "");
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.defradb.client;
 
 import io.defradb.objects.spi.ChangeReader;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -10,6 +11,10 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class OpenReaders {
   private final Set<ChangeReader> readers = ConcurrentHashMap.newKeySet();
+
+  /** The collection of each reader that resolves conflicts. */
+  private final Map<ChangeReader, String> resolvers = new ConcurrentHashMap<>();
+
   private boolean isClosed;
 
   synchronized void add(ChangeReader reader) {
@@ -21,6 +26,15 @@ final class OpenReaders {
 
   void remove(ChangeReader reader) {
     readers.remove(reader);
+    resolvers.remove(reader);
+  }
+
+  void addResolver(ChangeReader reader, String collection) {
+    resolvers.put(reader, collection);
+  }
+
+  boolean hasResolver(String collection) {
+    return resolvers.containsValue(collection);
   }
 
   synchronized void close() {

@@ -6,7 +6,6 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.JsonText;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
-import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.objects.spi.ChangeReader;
@@ -16,13 +15,15 @@ import io.defradb.objects.spi.StoredType;
 import io.defradb.objects.spi.TransactionScope;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 record RemoteDocuments(DefraClient client, @Nullable RemoteTransaction transaction)
     implements DocumentStore {
+  private static final int SELECTIONS_MAX = 2_000;
+
   @Override
   public Optional<StoredType> describe(String collection) {
     JsonNode found = client.parse(call("GET", "/collections?name=" + collection, null));
@@ -96,11 +99,64 @@ record RemoteDocuments(DefraClient client, @Nullable RemoteTransaction transacti
   @Override
   public Optional<Row> find(
       String collection, Map<String, Value> key, Map<String, FieldKind> fields) {
-    Map<String, Object> filter = new HashMap<>();
-    key.forEach(
-        (name, value) ->
-            filter.put(name, Collections.singletonMap("_eq", ValueConverter.input(value))));
-    List<Row> rows = Row.select(this, collection, fields, filter, "limit: 2");
+    return only(Row.select(this, collection, fields, Row.filterOf(key), "limit: 2"));
+  }
+
+  @Override
+  public List<Optional<Row>> findAll(
+      String collection, List<Map<String, Value>> keys, Map<String, FieldKind> fields) {
+    List<Optional<Row>> found = new ArrayList<>();
+    int perRequest = Math.max(1, SELECTIONS_MAX / (fields.size() + 8));
+    while (found.size() < keys.size()) {
+      Map<String, Object> filters = new LinkedHashMap<>();
+      keys.subList(found.size(), Math.min(keys.size(), found.size() + perRequest))
+          .forEach(key -> filters.put("k" + filters.size(), Row.filterOf(key)));
+      String variables =
+          filters.keySet().stream()
+              .map(it -> "$" + it + ": " + collection + "FilterArg")
+              .collect(Collectors.joining(" "));
+      String selections =
+          filters.keySet().stream()
+              .map(
+                  it ->
+                      "%1$s: %2$s(filter: $%1$s, limit: 2) { _docID %3$s }"
+                          .formatted(it, collection, String.join(" ", fields.keySet())))
+              .collect(Collectors.joining(" "));
+      Map<?, ?> data = query("query(" + variables + ") { " + selections + " }", filters);
+      for (String alias : filters.keySet()) {
+        found.add(
+            only(
+                ((List<?>) Objects.requireNonNull(data.get(alias)))
+                    .stream().map(row -> Row.of((Map<?, ?>) row, fields)).toList()));
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Only a mutation tells an evicted key from a missing key. It matches nothing in this
+   * transaction.
+   */
+  @Override
+  public void requireNotEvicted(String collection, Map<String, Value> key) {
+    var withoutWrites =
+        new RemoteDocuments(
+            client,
+            new RemoteTransaction(Objects.requireNonNull(current()).id(), new TransactionScope()));
+    try {
+      withoutWrites.query(
+          "mutation($key: %1$sFilterArg) { update_%1$s(filter: $key, input: {}) { _docID } }"
+              .formatted(collection),
+          Map.of("key", Row.filterOf(key)));
+    } catch (DefraException rejected) {
+      String message = String.valueOf(rejected.getMessage());
+      throw message.contains("was evicted")
+          ? new DefraException(ErrorCode.DOCUMENT_EVICTED, message)
+          : rejected;
+    }
+  }
+
+  private static Optional<Row> only(List<Row> rows) {
     if (rows.size() > 1) {
       throw new DefraException(
           ErrorCode.UNIQUE_VIOLATION,
@@ -119,7 +175,14 @@ record RemoteDocuments(DefraClient client, @Nullable RemoteTransaction transacti
         new JsonWriter()
             .value(new Value.Items(documents.stream().map(RemoteDocuments::object).toList()))
             .toBytes();
-    call("POST", "/collections/" + collection + (isUpsert ? "?upsert=true" : ""), body);
+    var flags = new StringJoiner("&", "?", "").setEmptyValue("");
+    if (isUpsert) {
+      flags.add("upsert=true");
+    }
+    if (scope().filter(it -> it.hasQueried(collection)).isPresent()) {
+      flags.add("exclusive=true");
+    }
+    call("POST", "/collections/" + collection + flags, body);
   }
 
   @Override
@@ -178,6 +241,11 @@ record RemoteDocuments(DefraClient client, @Nullable RemoteTransaction transacti
         : Optional.empty();
   }
 
+  @Override
+  public Optional<TransactionScope> scope() {
+    return Optional.ofNullable(current()).map(RemoteTransaction::scope);
+  }
+
   private void discard(String id, Throwable cause) {
     try {
       call("DELETE", "/tx/" + id, null);
@@ -194,6 +262,18 @@ record RemoteDocuments(DefraClient client, @Nullable RemoteTransaction transacti
     var reader = new RemoteChanges(this, collection, isOfConflicts);
     client.readers().add(reader);
     return reader;
+  }
+
+  @Override
+  public ChangeReader conflictsToMerge(String collection) {
+    ChangeReader reader = changes(collection, true);
+    client.readers().addResolver(reader, collection);
+    return reader;
+  }
+
+  @Override
+  public boolean isMerging(String collection) {
+    return client.readers().hasResolver(collection);
   }
 
   byte[] call(String method, String path, byte @Nullable [] body) {

@@ -75,6 +75,11 @@ public final class Counter {
     if (total instanceof Value.Int wanted) {
       return new Value.Int(wanted.value() - (current instanceof Value.Int now ? now.value() : 0));
     }
+    if (total.isNull() && number(current) != 0) {
+      throw new DefraException(
+          ErrorCode.INVALID_VALUE,
+          "a counter cannot be set to null; give its total, or leave it out");
+    }
     if (total.isNull()) {
       return total;
     }
@@ -87,7 +92,7 @@ public final class Counter {
       throw new DefraException(
           ErrorCode.INVALID_VALUE,
           "no increment gives the counter exactly this total; give the amount to add, without"
-              + " _docID",
+              + " _docID, in an update instead of an upsert or import",
           "Value",
           InputText.excerpt(ValueConverter.input(total)));
     }

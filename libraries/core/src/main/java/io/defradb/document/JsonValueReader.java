@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 public final class JsonValueReader {
   private static final int VALUE_BYTES_MAX = 128 << 20;
   private static final int END = -1;
+  private static final String CUT_SHORT = "unexpected end inside a value";
 
   private final InputStream in;
   private final byte[] buffer = new byte[1 << 16];
@@ -53,7 +54,7 @@ public final class JsonValueReader {
       c = c == '[' ? afterBlanks() : c;
     } else if (state == State.IN_ARRAY && c != ']') {
       if (c != ',') {
-        throw c == END ? cutShort() : invalid("missing ',' after array value");
+        throw invalid(c == END ? CUT_SHORT : "missing ',' after array value");
       }
       c = afterBlanks();
       if (c == ']') {
@@ -175,7 +176,7 @@ public final class JsonValueReader {
   }
 
   private DefraException cutShort() {
-    return invalid("unexpected end inside a value");
+    return invalid(CUT_SHORT + (line > 1 ? " that begins in line " + valueLine : ""));
   }
 
   private DefraException invalid(String fault) {

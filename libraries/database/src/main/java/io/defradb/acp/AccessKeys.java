@@ -23,6 +23,7 @@ import java.util.List;
  *   revocations            7 | policy number u32 | resource | object | relation | actor
  *   replica ID             8
  *   enabled by a fleet     9
+ *   last revocation       10 | policy number u32 | resource | object | relation | actor
  * </pre>
  */
 enum AccessKeys {
@@ -38,6 +39,7 @@ enum AccessKeys {
   private static final int REVOCATION = 7;
   private static final int REPLICA = 8;
   private static final int ENABLED = 9;
+  private static final int REVOKED_AT = 10;
 
   private final int domain;
 
@@ -69,9 +71,21 @@ enum AccessKeys {
     return key(RELATIONSHIP, policyNumber, resource, object, relation, actor);
   }
 
-  /** Returns the prefix of the keys of all relationships of an object. */
-  byte[] relationships(int policyNumber, String resource, String object) {
-    return key(RELATIONSHIP, policyNumber, resource, object);
+  /** Returns the prefix of the keys of all relationships of a resource, or of an object in it. */
+  byte[] relationships(int policyNumber, String... resourceAndObject) {
+    return key(RELATIONSHIP, policyNumber, resourceAndObject);
+  }
+
+  /** Returns the prefix of the keys of all owners in a resource. */
+  byte[] owners(int policyNumber, String resource) {
+    return key(OWNER, policyNumber, resource);
+  }
+
+  /**
+   * Returns the key for the last revocation of a relationship, or the prefix with its first texts.
+   */
+  byte[] revokedAt(int policyNumber, String... texts) {
+    return key(REVOKED_AT, policyNumber, texts);
   }
 
   byte[] state() {
@@ -87,9 +101,9 @@ enum AccessKeys {
     return key(REVOCATION, policyNumber, resource, object, relation, actor);
   }
 
-  /** Returns the prefix of the keys of all revocations of an object. */
-  byte[] revocations(int policyNumber, String resource, String object) {
-    return key(REVOCATION, policyNumber, resource, object);
+  /** Returns the prefix of the keys of all revocations of a resource, or of an object in it. */
+  byte[] revocations(int policyNumber, String... resourceAndObject) {
+    return key(REVOCATION, policyNumber, resourceAndObject);
   }
 
   byte[] replica() {

@@ -34,6 +34,11 @@ public interface CollectionRights {
 
   boolean mayWrite(String collection);
 
+  /** Returns whether other rights allow everything that these rights allow. */
+  default boolean isWithin(CollectionRights other) {
+    return other.mayRead(EVERY) && other.mayWrite(EVERY);
+  }
+
   /** Throws MISSING_ROLE unless the caller may read the collection. */
   default void requireRead(String collection) {
     if (!mayRead(collection)) {
@@ -59,6 +64,11 @@ public interface CollectionRights {
    */
   default void noteDenial() {}
 
+  /** Tells an observer that a policy has denied a document that the caller has named. */
+  default void noteDenial(String collection, String docId) {
+    noteDenial();
+  }
+
   private static DefraException missing(String verb, String collection) {
     return new DefraException(
         ErrorCode.MISSING_ROLE,
@@ -82,6 +92,11 @@ public interface CollectionRights {
     @Override
     public boolean mayWrite(String collection) {
       return write.contains(EVERY) || write.contains(collection);
+    }
+
+    @Override
+    public boolean isWithin(CollectionRights other) {
+      return read.stream().allMatch(other::mayRead) && write.stream().allMatch(other::mayWrite);
     }
   }
 }

@@ -104,8 +104,8 @@ public interface DocumentAccess extends PolicyCheck {
       Principal requester, CollectionVersion collection, Relationship relationship);
 
   /**
-   * Revokes all relations to a document whose collection is dropped. The owner stays, because the
-   * log keeps the document's values.
+   * Revokes the grants on a document whose collection is dropped. The owner and the bans stay,
+   * because the log keeps the document's values.
    */
   default void removeRelationships(CollectionVersion collection, DocId docId) {}
 

@@ -126,7 +126,8 @@ final class LocalDocumentAccess implements DocumentAccess {
     var target = new Target(link.resourceName(), docId.text());
     if (principal.did().equals(relationships.owner(target))) {
       if (!relationships.isReceived(target)) {
-        relationships.removeAll(target); // a drop by release 0.1.0 left the relationships behind
+        relationships.removeAll(
+            target); // a drop leaves bans behind, and in 0.1.0 all relationships
       }
       return;
     }
@@ -245,7 +246,7 @@ final class LocalDocumentAccess implements DocumentAccess {
     StoredPolicy stored = link == null ? null : find(link.id());
     if (link != null && stored != null) {
       new Relationships(store, KEYS, stored, clock)
-          .removeAll(new Target(link.resourceName(), docId.text()));
+          .removeGrants(new Target(link.resourceName(), docId.text()));
     }
   }
 

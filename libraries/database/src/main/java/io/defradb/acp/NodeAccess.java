@@ -2,13 +2,16 @@ package io.defradb.acp;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks and manages the permissions of callers to administer a node, within one database
@@ -186,6 +189,48 @@ public final class NodeAccess {
       actors.computeIfAbsent(texts.get(0), relation -> new ArrayList<>()).add(texts.get(1));
     }
     return actors;
+  }
+
+  /** Returns the owner's DID; {@code null} if node access control is not configured. */
+  public @Nullable String owner() {
+    return relationships.owner(NODE);
+  }
+
+  /**
+   * Replaces the owner, who then has no relation to the node. Only the owner and the node itself
+   * may do that.
+   */
+  public void replaceOwner(Principal principal, String next) {
+    requireConfigured();
+    String former = Objects.requireNonNull(owner());
+    if (!principal.isTrusted() && !principal.did().equals(former)) {
+      throw new DefraException(
+          ErrorCode.FORBIDDEN, "only the owner and the node's own identity may replace the owner");
+    }
+    store.delete(KEYS.owner(POLICY.number(), NODE.resource(), NODE.object()));
+    relationships.register(NODE, next);
+    relationsOf(former).keySet().forEach(relation -> end(relation, former));
+  }
+
+  /** Returns the relations that are granted to exactly this actor, with the time of each grant. */
+  public SortedMap<String, Instant> relationsOf(String actor) {
+    SortedMap<String, Instant> relations = new TreeMap<>();
+    for (String relation : POLICY.policy().relations(NODE.resource())) {
+      byte[] record = store.get(key(relation, actor));
+      if (record != null) {
+        relations.put(relation, Relationships.time(record));
+      }
+    }
+    return relations;
+  }
+
+  /** Removes a relationship without checking a caller. */
+  public void end(String relation, String actor) {
+    store.delete(key(relation, actor));
+  }
+
+  private static byte[] key(String relation, String actor) {
+    return KEYS.relationship(POLICY.number(), NODE.resource(), NODE.object(), relation, actor);
   }
 
   private void requireRelationships(Principal principal) {

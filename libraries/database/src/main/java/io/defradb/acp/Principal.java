@@ -1,5 +1,7 @@
 package io.defradb.acp;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,13 @@ public record Principal(
   /** Returns the same caller with the token that has proved its DID. */
   public Principal withToken(String proof) {
     return new Principal(did, isTrusted, rights, proof);
+  }
+
+  /** Reports a denial to the {@link #rights} if a failure is one. */
+  public void noteFailure(DefraException failure) {
+    if (failure.code().category() == ErrorCode.Category.FORBIDDEN) {
+      rights.noteDenial();
+    }
   }
 
   /** Returns whether reads and writes must be checked against {@link #rights}. */

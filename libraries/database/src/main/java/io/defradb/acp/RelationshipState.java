@@ -35,7 +35,8 @@ public record RelationshipState(SortedMap<Long, Long> revocations, boolean isGra
     return new RelationshipState(counts, false);
   }
 
-  RelationshipState merge(RelationshipState other) {
+  /** Combines the states of two nodes. */
+  public RelationshipState merge(RelationshipState other) {
     var counts = new TreeMap<>(revocations);
     other.revocations.forEach((replica, count) -> counts.merge(replica, count, Math::max));
     return new RelationshipState(

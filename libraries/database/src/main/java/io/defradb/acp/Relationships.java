@@ -6,6 +6,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Objects;
@@ -221,6 +222,9 @@ final class Relationships {
       return false;
     }
     store.delete(key);
+    store.put(
+        keys.revokedAt(stored.number(), target.resource, target.object, relation, revoked),
+        record(requester, clock));
     return true;
   }
 
@@ -240,6 +244,16 @@ final class Relationships {
   private void conflictWithReceivedRights(Target target) {
     byte[] key = keys.owner(stored.number(), target.resource, target.object);
     store.put(key, Objects.requireNonNull(store.get(key)));
+  }
+
+  /** Revokes the relations that give rights. Bans stay for a restore of an older backup. */
+  void removeGrants(Target target) {
+    stored.policy().relations(target.resource).stream()
+        .filter(relation -> !stored.policy().isSubtracted(target.resource, relation))
+        .forEach(
+            relation ->
+                store.deleteAll(
+                    keys.relationships(stored.number(), target.resource, target.object, relation)));
   }
 
   /** Revokes all relations to an object, except that of its owner. */
@@ -278,5 +292,10 @@ final class Relationships {
         .putLong(clock.millis())
         .put(bytes)
         .array();
+  }
+
+  /** Returns the time of a {@link #record}. */
+  static Instant time(byte[] record) {
+    return Instant.ofEpochMilli(ByteBuffer.wrap(record).getLong(1));
   }
 }

@@ -8,6 +8,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +31,7 @@ public final class RightsStore {
   private static final AccessKeys KEYS = AccessKeys.DOCUMENTS;
   private static final int FORMAT = 1;
   private static final int HEADER_BYTES = 2;
+  private static final DocId ANY = new DocId("");
 
   private final AccessSnapshot store;
   private final PolicyCache cache;
@@ -142,6 +147,79 @@ public final class RightsStore {
           states.put(key, states.getOrDefault(key, RelationshipState.ABSENT).granted());
         });
     return states;
+  }
+
+  /** Returns when this node has stored each current relationship to a document. */
+  public Map<Key, Instant> grantTimes(CollectionVersion collection, DocId docId) {
+    Document document = document(collection, docId);
+    return times(KEYS.relationships(document.policy.number(), document.resource, document.object));
+  }
+
+  /** Returns when a caller of this node has last revoked each relationship to a document. */
+  public Map<Key, Instant> revocationTimes(CollectionVersion collection, DocId docId) {
+    Document document = document(collection, docId);
+    return times(KEYS.revokedAt(document.policy.number(), document.resource, document.object));
+  }
+
+  private Map<Key, Instant> times(byte[] prefix) {
+    Map<Key, Instant> times = new TreeMap<>();
+    store.forEach(prefix, (key, value) -> times.put(key(key, prefix), Relationships.time(value)));
+    return times;
+  }
+
+  /** Returns whether a collection has a policy that this node stores. */
+  public boolean governs(CollectionVersion collection) {
+    CollectionVersion.Policy link = collection.policy();
+    return link != null
+        && link.id().matches("[0-9a-f]{64}")
+        && store.get(KEYS.policy(link.id())) != null;
+  }
+
+  /**
+   * Visits the documents of a collection's resource that have granted or revoked relationships,
+   * each at most twice.
+   */
+  public void forEachRelated(CollectionVersion collection, Consumer<DocId> visitor) {
+    Document any = document(collection, ANY);
+    int number = any.policy.number();
+    var last = new AtomicReference<>("");
+    for (byte[] prefix :
+        List.of(KEYS.relationships(number, any.resource), KEYS.revocations(number, any.resource))) {
+      store.forEach(
+          prefix,
+          (key, value) -> {
+            String object = AccessKeys.texts(key, prefix.length).get(0);
+            if (!object.equals(last.getAndSet(object))) {
+              visitor.accept(new DocId(object));
+            }
+          });
+    }
+  }
+
+  /**
+   * Counts an actor's relationships in a collection's resource, including ownerships, by a scan.
+   */
+  public long countHeld(CollectionVersion collection, String actor) {
+    Document any = document(collection, ANY);
+    var count = new LongAdder();
+    store.forEach(
+        KEYS.owners(any.policy.number(), any.resource),
+        (key, value) -> count.add(actor.equals(Relationships.did(value)) ? 1 : 0));
+    byte[] prefix = KEYS.relationships(any.policy.number(), any.resource);
+    store.forEach(
+        prefix,
+        (key, value) ->
+            count.add(actor.equals(AccessKeys.texts(key, prefix.length).get(2)) ? 1 : 0));
+    return count.sum();
+  }
+
+  /** Removes the owner and the grants of a document whose creation is undone. */
+  public void unregister(CollectionVersion collection, DocId docId) {
+    Document document = document(collection, docId);
+    store.delete(document.owner());
+    store.delete(document.origin());
+    store.deleteAll(
+        KEYS.relationships(document.policy.number(), document.resource, document.object));
   }
 
   private static Key key(byte[] stored, byte[] prefix) {

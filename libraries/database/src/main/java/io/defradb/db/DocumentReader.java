@@ -16,6 +16,12 @@ import org.jspecify.annotations.Nullable;
  * caller. Documents that this principal may not read appear absent. A read never writes.
  */
 public interface DocumentReader {
+  /**
+   * Reports a denial to the caller's rights if the document that it has named exists, but is
+   * hidden.
+   */
+  default void reportIfHidden(CollectionVersion collection, DocId docId) {}
+
   Optional<StoredDocument> get(CollectionVersion collection, DocId docId, boolean isDeletedShown);
 
   /**

@@ -73,7 +73,9 @@ public interface LocalState {
     /** The actors that have lost the right to read each document. */
     FORMER_READER(52),
     /** The dropped collections that have never evicted documents. */
-    PLAIN_DROP(53);
+    PLAIN_DROP(53),
+    /** The conflicts of an embedded database that its application has not seen. */
+    UNSEEN_CONFLICT(60);
 
     private final int number;
 

@@ -12,6 +12,7 @@ import io.defradb.document.DocId;
 import io.defradb.lens.Lenses;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -179,4 +180,17 @@ public interface Transaction extends AutoCloseable {
   /** Discards uncommitted changes. Idempotent. */
   @Override
   void close();
+
+  /**
+   * Returns the validity of the rows of materialized views; empty if the store does not track it.
+   */
+  default Optional<ViewStamps> viewStamps() {
+    return Optional.empty();
+  }
+
+  /**
+   * Gives the last change the present time. A transaction that has been open for long calls this
+   * before its commit, so that a restore as of an earlier time omits it.
+   */
+  default void stampEnd() {}
 }

@@ -57,6 +57,19 @@ public final class CollectionEditor {
    */
   public List<CollectionVersion> add(Transaction transaction, String sdl) {
     SdlTypes types = reader.readAll(sdl);
+    new RepeatedTypes(transaction.catalog()).requireNew(types);
+    return apply(transaction, types);
+  }
+
+  /**
+   * Adds types like {@link #add}, and gives those that exist the fields and indexes that they lack.
+   */
+  public List<CollectionVersion> addOrExtend(Transaction transaction, String sdl) {
+    return apply(
+        transaction, new RepeatedTypes(transaction.catalog()).asExtensions(reader.readAll(sdl)));
+  }
+
+  private List<CollectionVersion> apply(Transaction transaction, SdlTypes types) {
     Catalog catalog = transaction.catalog();
 
     catalog.atomically(

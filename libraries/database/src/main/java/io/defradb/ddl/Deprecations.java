@@ -6,7 +6,6 @@ import io.defradb.error.ErrorCode;
 import io.defradb.graphql.sdl.SdlTypes;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.schema.SchemaFieldKind;
 import io.defradb.schema.draft.CollectionDraft;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +34,7 @@ record Deprecations(SdlTypes types, Catalog catalog) {
     if (host == null || existing == null || !isMark(extension, field)) {
       return true;
     }
-    if (!hasKind(host, existing, field.kind())) {
+    if (!new RepeatedTypes(catalog).hasKind(host, existing, field.kind())) {
       throw new DefraException(
           ErrorCode.INVALID_SCHEMA,
           "a field that is deprecated must be written with the type that it has",
@@ -47,19 +46,6 @@ record Deprecations(SdlTypes types, Catalog catalog) {
 
   private boolean isMark(CollectionDraft extension, CollectionDraft.Field field) {
     return types.marks().contains(extension.name() + "." + field.name());
-  }
-
-  private boolean hasKind(CollectionVersion host, CollectionField field, SchemaFieldKind written) {
-    if (!(written instanceof SchemaFieldKind.Named named)) {
-      return written.equals(field.kind());
-    }
-    return named.isArray() == field.kind().isArray()
-        && field
-            .kind()
-            .target(host.collectionId())
-            .flatMap(catalog::activeById)
-            .filter(target -> target.name().equals(named.name()))
-            .isPresent();
   }
 
   /** Stores the deprecations. Call it after the new fields were added. */

@@ -64,6 +64,10 @@ record MovedDocument(Transaction snapshot, CollectionVersion old, StoredDocument
             });
       }
       DocId docId = writer.create(successor, values, encryption(heads));
+      Map<String, Value> sequel = sequel(heads, values, initial, successor);
+      if (!sequel.isEmpty()) {
+        writer.update(successor, docId, sequel);
+      }
       if (!increments.isEmpty()) {
         writer.update(successor, docId, increments);
       }
@@ -78,6 +82,37 @@ record MovedDocument(Transaction snapshot, CollectionVersion old, StoredDocument
           Map.of("Document", document.docId()),
           rejected);
     }
+  }
+
+  /**
+   * Returns the writes that change no value, but have a meaning for typed collections: a written
+   * null, and the increment of 0 that follows a first count.
+   */
+  private Map<String, Value> sequel(
+      CommitReader.DocumentHeads heads,
+      Map<String, Value> created,
+      Map<String, Value> initial,
+      CollectionVersion successor) {
+    Map<String, Value> sequel = new TreeMap<>();
+    if (InitialCounters.areShared(successor)) {
+      InitialCounters.among(old, initial)
+          .forEach(
+              (name, start) ->
+                  sequel.put(
+                      name,
+                      Counter.incrementTo(
+                          StoredFields.kind(old.field(name).orElseThrow()), start, start)));
+    }
+    for (CommitReader.FieldHeads chain : heads.fields()) {
+      String name = chain.fieldName();
+      if (!chain.heads().isEmpty()
+          && !created.containsKey(name)
+          && !initial.containsKey(name)
+          && document.value(old.indexOf(name)).isNull()) {
+        sequel.put(name, Value.NULL);
+      }
+    }
+    return sequel;
   }
 
   static DefraException immovable(String reason, CollectionVersion collection) {

@@ -51,7 +51,7 @@ final class EmbeddedChanges implements ChangeReader, OpenResources.Resource {
       DatabaseIdentity identity) {
     var query =
         new FeedQuery(
-            Set.of(collection),
+            Set.of(collection.split(",", -1)),
             Set.of(),
             Shard.ALL,
             isOfConflicts ? Set.of(LogEntry.Kind.DOCUMENT) : LogEntry.Kind.PUBLISHED,
@@ -68,15 +68,25 @@ final class EmbeddedChanges implements ChangeReader, OpenResources.Resource {
 
   @Override
   public List<?> next() throws InterruptedException {
+    return next(() -> {});
+  }
+
+  /** Reads like {@link #next()}, and runs {@code atEnd} before it waits. */
+  List<?> next(Runnable atEnd) throws InterruptedException {
     var page = new Page(new ArrayList<>());
     reader.readAs(identity.principal());
     if (open.use(() -> reader.read(page, Long.MAX_VALUE, FeedReader.Unsynced.INCLUDE))
             == FeedReader.Stop.END
         && !page.isFull()
         && !isClosed) {
+      atEnd.run();
       wakeUps.poll(WAIT_SECONDS_MAX, TimeUnit.SECONDS);
     }
     return page.entries;
+  }
+
+  void wake() {
+    wakeUps.offer(true);
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.logging.Loggers;
-import io.defradb.objects.spi.ChangeReader;
 import io.defradb.objects.spi.ThreadTransaction;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -161,7 +160,7 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
   }
 
   /** Opens the feed for a listener of a typed collection. */
-  ChangeReader changes(String collection, boolean isOfConflicts) {
+  EmbeddedChanges changes(String collection, boolean isOfConflicts) {
     return open.use(
         () -> {
           var reader =
@@ -177,7 +176,9 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
    * fleet.
    */
   public SyncBuilder sync() {
-    return new SyncBuilder(settings -> open.use(() -> syncStarter.start(settings)));
+    return new SyncBuilder(
+        settings ->
+            new ResolvingSync(open.use(() -> syncStarter.start(settings)), services().resolvers()));
   }
 
   /** Returns the operations that bound and report the disk space of this database. */

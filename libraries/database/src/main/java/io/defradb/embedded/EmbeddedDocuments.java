@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.acp.Principal;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.json.JsonDocuments;
@@ -113,10 +114,31 @@ record EmbeddedDocuments(DatabaseSession session) implements DocumentStore {
   }
 
   @Override
+  public void requireNotEvicted(String collection, Map<String, Value> key) {
+    session.run(
+        true,
+        transaction -> {
+          CollectionVersion version = transaction.catalog().requireByName(collection);
+          Principal principal = session.services().principal();
+          transaction
+              .writer(principal)
+              .requireNotEvicted(
+                  version,
+                  new KeyFinder(transaction.documents(principal), transaction.local())
+                      .find(version, key)
+                      .docId());
+          return true;
+        });
+  }
+
+  @Override
   public void save(String collection, List<Map<String, Value>> values, boolean isUpsert) {
     write(
         collection,
         documents -> {
+          if (scope().filter(it -> it.hasQueried(collection)).isPresent()) {
+            documents.excludeOthers();
+          }
           for (Map<String, Value> next : values) {
             if (isUpsert) {
               documents.upsert(input(next));
@@ -193,8 +215,36 @@ record EmbeddedDocuments(DatabaseSession session) implements DocumentStore {
 
   @Override
   public ChangeReader changes(String collection, boolean isOfConflicts) {
+    return isOfConflicts ? conflicts(collection) : listened().changes(collection, false);
+  }
+
+  @Override
+  public ChangeReader conflictsToMerge(String collection) {
+    EmbeddedConflicts reader = conflicts(collection);
+    session.services().resolvers().add(reader);
+    return reader;
+  }
+
+  @Override
+  public boolean isMerging(String collection) {
+    return session.services().resolvers().stream()
+        .anyMatch(it -> it.collection().equals(collection));
+  }
+
+  private EmbeddedConflicts conflicts(String collection) {
+    return new EmbeddedConflicts(listened(), collection, listened().changes(collection, true));
+  }
+
+  @Override
+  public Optional<TransactionScope> scope() {
+    return session instanceof EmbeddedTransaction transaction
+        ? Optional.of(transaction.scope())
+        : joined();
+  }
+
+  private EmbeddedDatabase listened() {
     if (session instanceof EmbeddedDatabase database) {
-      return database.changes(collection, isOfConflicts);
+      return database;
     }
     throw new IllegalStateException("a collection of a transaction cannot have listeners");
   }

@@ -1,5 +1,7 @@
 package io.defradb.embedded;
 
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.account.UnseenConflicts;
 import io.defradb.embedded.spi.FleetProvider;
 import io.defradb.embedded.spi.SyncProvider;
 import io.defradb.embedded.spi.SyncedDatabase;
@@ -9,6 +11,7 @@ import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
+import io.defradb.logging.Loggers;
 import java.nio.file.Path;
 import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +49,7 @@ final class SyncStarter implements OpenResources.Resource {
     if (settings.joinToken() != null) {
       identity.generateIfMissing(); // unsigned commits could not be revoked, nor documents owned
     }
+    recordConflicts();
     var synced =
         new SyncedDatabase(
             engine.database(),
@@ -58,6 +62,20 @@ final class SyncStarter implements OpenResources.Resource {
     Sync sync = provider.start(synced, settings, () -> running = null);
     running = sync;
     return sync;
+  }
+
+  private void recordConflicts() {
+    try {
+      ConflictRetry.OWN.commit(
+          engine.database(), transaction -> new UnseenConflicts(transaction.local()).enable());
+    } catch (DefraException failure) {
+      if (!failure.code().isStoreFailure()) {
+        throw failure;
+      }
+      // A full disk must not keep the backlog from its peers.
+      Loggers.get("db")
+          .warn("The store has failed, so the status lacks conflicts until the sync starts again");
+    }
   }
 
   private static SyncProvider fleetProvider(SyncSettings settings) {

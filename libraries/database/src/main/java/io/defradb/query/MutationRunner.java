@@ -5,6 +5,7 @@ import io.defradb.db.DocIdList;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
 import io.defradb.db.identity.InitialCounters;
+import io.defradb.db.identity.KeyFinder;
 import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
@@ -109,10 +110,28 @@ public final class MutationRunner {
     return docIds.build();
   }
 
+  /**
+   * Returns the documents to change. A filter that is a key names its document, as a DocID does.
+   */
+  private DocIdList matching(RootPlan.Change change) {
+    DocIdList docIds = newContext().docIds(change.matching());
+    if (docIds.isEmpty()
+        && change.matching() instanceof PlanNode.Filter filter
+        && filter.source() instanceof PlanNode.KeyLookup lookup) {
+      transaction
+          .writer(principal)
+          .requireNotEvicted(
+              change.collection(),
+              new KeyFinder(transaction.documents(principal), transaction.local())
+                  .latestDocId(change.collection(), lookup.key()));
+    }
+    return docIds;
+  }
+
   private DocIdList update(RootPlan.Change change, Mutation.Update update) {
     // Without input a commit is written as well, as in the Go node, so that the heads agree.
     Map<String, Value> input = Objects.requireNonNullElse(update.input(), Map.of());
-    DocIdList docIds = newContext().docIds(change.matching());
+    DocIdList docIds = matching(change);
     transaction.checkCapacity(docIds.size());
     boolean isChangeAnswered = // old values do not predict the response size
         update.selections().stream()
@@ -161,7 +180,7 @@ public final class MutationRunner {
   }
 
   private DocIdList delete(RootPlan.Change change) {
-    DocIdList docIds = newContext().docIds(change.matching());
+    DocIdList docIds = matching(change);
     transaction.checkCapacity(docIds.size());
     requireShortAnswer(change, docIds.size());
     DocumentWriter writer = transaction.writer(principal);

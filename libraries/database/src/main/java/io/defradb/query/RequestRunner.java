@@ -231,7 +231,7 @@ public final class RequestRunner {
     switch (root.kind()) {
       case ROWS -> {
         var rows = (RootPlan.Rows) root;
-        new ExecutionContext(transaction, principal, limits, rows.isDeletedShown())
+        run(transaction, principal, rows.isDeletedShown())
             .analyzedBy(analysis)
             .write(rows.select(), out);
       }
@@ -247,6 +247,12 @@ public final class RequestRunner {
   }
 
   private ExecutionContext run(Transaction transaction, Principal principal) {
-    return new ExecutionContext(transaction, principal, limits);
+    return run(transaction, principal, false);
+  }
+
+  private ExecutionContext run(
+      Transaction transaction, Principal principal, boolean isDeletedShown) {
+    return new ExecutionContext(transaction, principal, limits, isDeletedShown)
+        .planningViewsBy(view -> planner.plan(view, transaction.catalog()));
   }
 }

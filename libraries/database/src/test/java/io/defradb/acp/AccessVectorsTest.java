@@ -101,18 +101,22 @@ class AccessVectorsTest {
         Arguments.of(
             "name: a\nactor: n",
             "json: cannot unmarshal bool into Go struct field PolicyShort.actor of type"
-                + " types.ActorResource"),
+                + " types.ActorResource"
+                + "; give a JSON object"),
         Arguments.of(
             "name: a\nversion: 1",
             "json: cannot unmarshal number into Go struct field PolicyShort.version of type"
-                + " string"),
+                + " string"
+                + "; give a JSON string"),
         Arguments.of(
             "name: a\nmeta:\n  x: 1",
-            "json: cannot unmarshal number into Go struct field PolicyShort.meta of type string"),
+            "json: cannot unmarshal number into Go struct field PolicyShort.meta of type string"
+                + "; give a JSON string"),
         Arguments.of(
             "name: a\ndescription: [b]",
             "json: cannot unmarshal array into Go struct field PolicyShort.description of type"
-                + " string"));
+                + " string"
+                + "; give a JSON string"));
   }
 
   @ParameterizedTest

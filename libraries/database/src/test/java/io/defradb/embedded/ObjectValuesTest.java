@@ -175,7 +175,8 @@ public class ObjectValuesTest extends ObjectStoreTests {
   void givenAStoredValueBeyondItsProperty_whenRead_thenTheErrorNamesTheDocument() throws Exception {
     TypedCollection<Narrow> all = store.collection(Narrow.class);
     graphql("mutation { create_Narrow(input: {id: \"a\", n: 4294967297}) { n } }");
-    assertThatThrownBy(all::list).hasMessageContainingAll("DocID: bae-", "\"n\"");
+    assertThatThrownBy(() -> all.get("a")).hasMessageContainingAll("DocID: bae-", "\"n\"");
+    assertThat(all.unreadable()).singleElement().asString().contains("DocID: bae-");
   }
 
   public static class Customer {

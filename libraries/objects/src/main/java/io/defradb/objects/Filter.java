@@ -35,6 +35,16 @@ public sealed interface Filter<T> {
   /** Tests whole objects in Java. */
   record Matching<T>(Predicate<? super T> predicate) implements Filter<T> {}
 
+  /**
+   * The predicate of a {@link Matching} that tests related objects. Only a query can evaluate it.
+   */
+  record Related<T, R>(Property<T, ?> relation, Filter<R> filter) implements Predicate<T> {
+    @Override
+    public boolean test(T object) {
+      throw new UnsupportedOperationException("pass a filter on a relation to Query.where");
+    }
+  }
+
   /** Requires both conditions. */
   record And<T>(Filter<T> left, Filter<T> right) implements Filter<T> {}
 

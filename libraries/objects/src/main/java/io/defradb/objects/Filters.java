@@ -70,6 +70,17 @@ public final class Filters {
     return compare(property, Filter.Operator.CONTAINS_TEXT, List.of(text));
   }
 
+  /** Requires a linked object that meets a condition. */
+  public static <T, R> Filter<T> linksTo(
+      Property<T, @Nullable ToOne<R>> relation, Filter<R> filter) {
+    return new Filter.Matching<>(new Filter.Related<>(relation, filter));
+  }
+
+  /** Requires at least one related object that meets a condition. */
+  public static <T, R> Filter<T> hasAny(Property<T, ToMany<R>> relation, Filter<R> filter) {
+    return new Filter.Matching<>(new Filter.Related<>(relation, filter));
+  }
+
   /** Tests objects in Java, after the database has applied the other conditions. */
   public static <T> Filter<T> matching(Predicate<? super T> predicate) {
     return new Filter.Matching<>(predicate);

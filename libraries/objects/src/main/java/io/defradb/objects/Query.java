@@ -1,5 +1,6 @@
 package io.defradb.objects;
 
+import io.defradb.error.DefraException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -24,8 +25,24 @@ public interface Query<T> {
   /** Limits the number of results. */
   Query<T> limit(int count);
 
-  /** Returns the results. */
+  /**
+   * Loads a {@link ToOne} or {@link ToMany} together with the results. A watch then also delivers
+   * them when a related object has changed.
+   */
+  default Query<T> include(Property<T, ?> relation) {
+    throw new UnsupportedOperationException();
+  }
+
+  /** Returns the results. It logs and omits those that are {@link #unreadable}. */
   List<T> list();
+
+  /**
+   * Returns an error with the DocID for each selected document that does not fit the class, such as
+   * one with an enum constant of a later version. It ignores limit and offset.
+   */
+  default List<DefraException> unreadable() {
+    return List.of();
+  }
 
   /** Returns the first result. */
   Optional<T> first();

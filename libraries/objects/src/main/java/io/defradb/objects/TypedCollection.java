@@ -33,6 +33,16 @@ public interface TypedCollection<T> extends Query<T> {
    */
   T save(T object);
 
+  /**
+   * Stores an object, unless the stored object differs from the one that was read.
+   *
+   * @param read the object before the change, as another instance than {@code changed}
+   * @throws StaleObjectException if the object was changed or deleted meanwhile
+   */
+  default T saveIfUnchanged(T read, T changed) {
+    throw new UnsupportedOperationException();
+  }
+
   /** Stores all objects like {@link #save}, or none. */
   List<T> saveAll(Collection<? extends T> objects);
 
@@ -50,11 +60,22 @@ public interface TypedCollection<T> extends Query<T> {
   /** Adds an amount to a {@link Counter}. Throws {@code DOCUMENT_NOT_FOUND} for an unknown ID. */
   void increment(Object id, Property<T, ? extends @Nullable Number> counter, Number amount);
 
+  /**
+   * Adds an amount to a {@link Counter} of the object with the ID of {@code initial}. If there is
+   * none, it first stores {@code initial}, whose counters must be 0. Every amount counts, however
+   * many devices create the object.
+   */
+  default void incrementOrCreate(
+      T initial, Property<T, ? extends @Nullable Number> counter, Number amount) {
+    throw new UnsupportedOperationException();
+  }
+
   /** Deletes the object with an ID, and returns whether it existed. */
   boolean delete(Object id);
 
   /**
-   * Calls a listener, on a thread of its own, for each conflict that is merged from now on.
+   * Calls a listener, on a thread of its own, for each conflict that is merged from now on. An
+   * embedded database begins with the conflicts of its own writes that no listener has seen.
    * Failures are logged and retried.
    */
   default Watch onConflict(Consumer<? super Conflict<T>> listener) {
@@ -66,4 +87,17 @@ public interface TypedCollection<T> extends Query<T> {
    */
   Watch onConflict(
       Consumer<? super Conflict<T>> listener, Consumer<? super RuntimeException> onFailure);
+
+  /**
+   * Resolves conflicts in nested objects, maps, sets and lists by a further commit, so that changes
+   * of different properties and elements all stay. Other conflicts stay in the status of the sync.
+   */
+  default Watch mergeConflicts() {
+    throw new UnsupportedOperationException();
+  }
+
+  /** Resolves conflicts like {@link #mergeConflicts()}, and passes the others to a listener. */
+  default Watch mergeConflicts(Consumer<? super Conflict<T>> onUnresolved) {
+    throw new UnsupportedOperationException();
+  }
 }

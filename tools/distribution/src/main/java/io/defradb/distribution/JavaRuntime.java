@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class JavaRuntime {
   /** The program, and modules that it does not name: for DNS, and for looking into a node. */
   private static final List<String> MODULES =
-      List.of(ProgramModule.NAME, "jdk.jcmd", "jdk.naming.dns");
+      List.of(ProgramModule.NAME, "jdk.charsets", "jdk.jcmd", "jdk.naming.dns");
 
   private static final Pattern VERSION = Pattern.compile("JAVA_VERSION=\"([^\"]+)\"");
   private static final String PROVIDER = "security.provider.";

@@ -16,18 +16,23 @@ public final class AcpEndpoints {
   static final String EXISTED =
       "{\"type\":\"object\",\"properties\":{\"ExistedAlready\":{\"type\":\"boolean\"}}}";
   static final String FOUND =
-      "{\"type\":\"object\",\"properties\":{\"RecordFound\":{\"type\":\"boolean\"}}}";
+      "{\"type\":\"object\",\"properties\":{\"RecordFound\":{\"type\":\"boolean\"},\"warning\":{\"type\":\"string\"}}}";
 
   private AcpEndpoints() {}
 
-  public static List<Endpoint> all() {
+  /**
+   * Lists the endpoints.
+   *
+   * @param isWarning whether a revocation names the access that remains, which the Go node does not
+   */
+  public static List<Endpoint> all(boolean isWarning) {
     return List.of(
         new AddPolicyEndpoint(),
-        new DocumentRelationshipEndpoint(Method.POST),
-        new DocumentRelationshipEndpoint(Method.DELETE),
+        new DocumentRelationshipEndpoint(Method.POST, isWarning),
+        new DocumentRelationshipEndpoint(Method.DELETE, isWarning),
         new UnknownRightsEndpoint(),
-        new NodeRelationshipEndpoint(Method.POST),
-        new NodeRelationshipEndpoint(Method.DELETE),
+        new NodeRelationshipEndpoint(Method.POST, isWarning),
+        new NodeRelationshipEndpoint(Method.DELETE, isWarning),
         new NodeAccessStatusEndpoint(),
         new NodeAccessSwitchEndpoint(
             operation(

@@ -2,7 +2,9 @@ package io.defradb.http.endpoint.acp;
 
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.DocumentAccess.Relationship;
+import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
+import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -19,7 +21,7 @@ import io.defradb.schema.CollectionVersion;
  * The HTTP endpoint {@code /api/v0/acp/document/relationship} (POST or DELETE), which grants or
  * revokes a user's access to a document through a policy relation such as reader.
  */
-record DocumentRelationshipEndpoint(Method method) implements Endpoint {
+record DocumentRelationshipEndpoint(Method method, boolean isWarning) implements Endpoint {
   private static final JsonShape ADDED = shape("add");
   private static final JsonShape REMOVED = shape("delete");
 
@@ -62,6 +64,17 @@ record DocumentRelationshipEndpoint(Method method) implements Endpoint {
           } else {
             json.name("RecordFound")
                 .bool(access.removeRelationship(call.principal(), collection, relationship));
+            if (isWarning
+                && !access.isExternal()
+                && access.isAllowed(
+                    new Principal(relationship.actor()),
+                    DocumentAccess.Permission.READ,
+                    collection,
+                    new DocId(relationship.docId()))) {
+              json.name("warning")
+                  .string(
+                      "the actor can still read the document, by another relationship or by that of *");
+            }
           }
           return Response.json(json.endObject());
         });

@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.acp;
 
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.acp.Principal;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
@@ -15,7 +16,7 @@ import io.defradb.json.JsonShape;
  * The HTTP endpoint {@code /api/v0/acp/node/relationship} (POST or DELETE), which grants or revokes
  * a user's right to administer the node, expressed as an access control relation.
  */
-record NodeRelationshipEndpoint(Method method) implements Endpoint {
+record NodeRelationshipEndpoint(Method method, boolean isWarning) implements Endpoint {
   private static final JsonShape ADDED = shape("add");
   private static final JsonShape REMOVED = shape("delete");
 
@@ -55,6 +56,14 @@ record NodeRelationshipEndpoint(Method method) implements Endpoint {
           } else {
             json.name("RecordFound")
                 .bool(access.removeRelationship(call.principal(), relation, actor));
+            if (isWarning
+                && access.isAllowed(
+                    new Principal(actor),
+                    relation.equals("admin") ? Permission.LOGIN_MANAGE : Permission.FEED_CONSUME)) {
+              json.name("warning")
+                  .string(
+                      "the actor still has these rights as the owner, as an administrator, or by a relationship of *");
+            }
           }
           return Response.json(json.endObject());
         });

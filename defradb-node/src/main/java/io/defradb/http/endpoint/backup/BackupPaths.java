@@ -35,7 +35,11 @@ public record BackupPaths(
   Path source(String filepath) {
     Path file = resolve(filepath);
     if (only != null && !isIn(file, only)) {
-      throw refused("backups must be in the folder of --backup-dir", filepath);
+      throw refused(
+          Files.isDirectory(only)
+              ? "backups must be in the folder of --backup-dir"
+              : "backups must be in the folder of --backup-dir, which does not exist",
+          filepath);
     }
     return file;
   }

@@ -22,8 +22,8 @@ public interface CheckpointSource {
    * Takes a copy.
    *
    * @param withKeys whether the header has the keys of the keyring
-   * @param isLocal whether the request comes from the node's machine
+   * @param isConfidential whether the response crosses no network unencrypted
    * @throws io.defradb.error.DefraException FORBIDDEN, BUSY, UNSUPPORTED, and failures of the store
    */
-  Copy take(Principal caller, boolean withKeys, boolean isLocal);
+  Copy take(Principal caller, boolean withKeys, boolean isConfidential);
 }

@@ -50,7 +50,8 @@ record CreateBackupEndpoint(CheckpointSource source) implements Endpoint {
     JsonMembers body = call.bodyJson(SHAPE);
     Set<String> known = new HashSet<>(body.texts("known"));
     known.remove("");
-    CheckpointSource.Copy copy = source.take(call.principal(), body.flag("keys"), call.isLocal());
+    CheckpointSource.Copy copy =
+        source.take(call.principal(), body.flag("keys"), call.isConfidential());
     return Response.stream(BINARY, new CheckpointStream(copy, known));
   }
 }

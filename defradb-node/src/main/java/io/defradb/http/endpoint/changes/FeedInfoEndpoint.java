@@ -97,7 +97,9 @@ final class FeedInfoEndpoint implements Endpoint {
     }
     json.name("removals").string(collection.removals());
     json.name("versionSwitches").number(collection.versionSwitches());
-    json.name("fields").number(collection.fields());
+    json.name("hasKey").bool(collection.hasKey()).name("fields").beginArray();
+    collection.fields().forEach(json::string);
+    json.endArray();
     write(json.name("publications"), collection.publications(), connector::equals);
     write(
         json.name("otherPublications"),

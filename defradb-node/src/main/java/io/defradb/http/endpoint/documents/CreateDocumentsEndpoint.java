@@ -36,6 +36,7 @@ record CreateDocumentsEndpoint() implements Endpoint {
   private static final String SKIP_EXISTING = "skipExisting";
   private static final String SKIP_EQUAL = "skipEqual";
   private static final String UPSERT = "upsert";
+  private static final String EXCLUSIVE = "exclusive";
   private static final int PARSED_TOGETHER_BYTES_MAX = 1 << 20;
 
   @Override
@@ -51,7 +52,13 @@ record CreateDocumentsEndpoint() implements Endpoint {
             "Skip existing documents, unless they are deleted or their key has other values",
             Operations.FLAG)
         .query(
-            UPSERT, "Update the documents whose key exists; counters are totals", Operations.FLAG)
+            UPSERT,
+            "Update the documents whose key or _docID exists; counters are totals",
+            Operations.FLAG)
+        .query(
+            EXCLUSIVE,
+            "Conflict with concurrent transactions that also give this flag for the collection",
+            Operations.FLAG)
         .jsonBody(
             "{\"oneOf\":[{\"type\":\"object\"},"
                 + "{\"type\":\"array\",\"items\":{\"type\":\"object\"}}]}");
@@ -73,19 +80,24 @@ record CreateDocumentsEndpoint() implements Endpoint {
    * together.
    */
   private Response create(HttpCall call, Transaction transaction, CollectionVersion collection) {
+    if (call.queryFlag(EXCLUSIVE)) {
+      new JsonDocuments(transaction, call.principal(), collection).excludeOthers();
+    }
     var fields = new JsonFields(collection);
     byte[] body = call.body();
     var creation = new Creation(call, transaction, collection);
     if (takesElementsInTurn(body)) {
       int count = count(body);
-      forEach(body, documents(body, fields), count, document -> {});
+      forEach(body, documents(body, fields), count, creation::check);
       forEach(body, documents(body, fields), count, creation::create);
     } else if (DocumentJson.isArray(body)) {
       List<Map<String, Value>> documents = DocumentJson.parseAll(body, fields);
-      forEach(body, documents.iterator()::next, documents.size(), JsonFields::requireNoDocId);
+      forEach(body, documents.iterator()::next, documents.size(), creation::check);
       forEach(body, documents.iterator()::next, documents.size(), creation::create);
     } else {
-      creation.create(checked(DocumentJson.parse(body, fields)));
+      Map<String, Value> document = DocumentJson.parse(body, fields);
+      creation.check(document);
+      creation.create(document);
     }
     return creation.answer();
   }
@@ -107,7 +119,7 @@ record CreateDocumentsEndpoint() implements Endpoint {
 
   private static Supplier<Map<String, Value>> documents(byte[] array, JsonFields fields) {
     var texts = new JsonValueReader(new ByteArrayInputStream(array));
-    return () -> checked(DocumentJson.parse(Objects.requireNonNull(next(texts)), fields));
+    return () -> DocumentJson.parse(Objects.requireNonNull(next(texts)), fields);
   }
 
   private static int count(byte[] array) {
@@ -125,11 +137,6 @@ record CreateDocumentsEndpoint() implements Endpoint {
     } catch (IOException unexpected) {
       throw new UncheckedIOException(unexpected);
     }
-  }
-
-  private static Map<String, Value> checked(Map<String, Value> document) {
-    JsonFields.requireNoDocId(document);
-    return document;
   }
 
   /** The documents that one request creates. */
@@ -163,9 +170,15 @@ record CreateDocumentsEndpoint() implements Endpoint {
       }
     }
 
+    void check(Map<String, Value> document) {
+      if (upserted == null) {
+        JsonFields.requireNoDocId(document);
+      }
+    }
+
     void create(Map<String, Value> document) {
       if (upserted != null) {
-        upserted.upsert(document, encryption);
+        upserted.updateOrUpsert(document, encryption);
         return;
       }
       try {

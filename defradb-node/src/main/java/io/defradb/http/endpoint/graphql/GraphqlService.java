@@ -72,9 +72,7 @@ public record GraphqlService(GraphqlExecutor executor, Database database, Feed f
       if (failure.code() == ErrorCode.BUSY || failure.code().isStoreFailure()) {
         throw failure; // status 5xx: the request is not at fault
       }
-      if (failure.code().category() == ErrorCode.Category.FORBIDDEN) {
-        call.principal().rights().noteDenial();
-      }
+      call.principal().noteFailure(failure);
       return new Outcome.Failed(Failure.of(failure));
     }
   }

@@ -13,7 +13,9 @@ import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.http.login.LoginStore;
 import io.defradb.http.login.Logins;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
@@ -69,12 +71,13 @@ record LoginRoute(Operation operation, Logins logins, Handler handler) implement
     json.endArray();
   }
 
-  /** Ends a response, with a warning if the node does not enforce roles. */
-  static JsonWriter end(JsonWriter json, Logins logins) {
+  /** Ends a response with its warnings. It adds a warning if the node does not enforce roles. */
+  static JsonWriter end(JsonWriter json, Logins logins, List<String> warnings) {
+    List<String> all = new ArrayList<>(warnings);
     if (!logins.isRequired()) {
-      json.name("warning").string("roles restrict callers only on a node with --require-auth");
+      all.add("roles restrict callers only on a node with --require-auth");
     }
-    return json.endObject();
+    return (all.isEmpty() ? json : json.name("warning").string(String.join("; ", all))).endObject();
   }
 
   /** Returns the JSON Schema of an object, given the names and schemas of its fields in turn. */

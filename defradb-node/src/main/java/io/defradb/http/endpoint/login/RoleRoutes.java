@@ -7,6 +7,8 @@ import static io.defradb.http.endpoint.login.LoginRoute.object;
 import static io.defradb.http.endpoint.login.LoginRoute.operation;
 import static io.defradb.http.endpoint.login.LoginRoute.writeNames;
 
+import io.defradb.acp.NodeAccess;
+import io.defradb.acp.Principal;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -19,6 +21,7 @@ import io.defradb.http.login.LoginStore;
 import io.defradb.http.login.Logins;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -45,6 +48,8 @@ record RoleRoutes(Logins logins) {
             "fleet",
             FLAG,
             "principals",
+            TEXTS,
+            "revoked",
             TEXTS,
             "warning",
             TEXT);
@@ -85,7 +90,8 @@ record RoleRoutes(Logins logins) {
                 .jsonBody(grant)
                 .answers(changed),
             logins,
-            (call, store, transaction) -> changed(store.withdraw(name(call), principal(call)))));
+            (call, store, transaction) ->
+                revoke(name(call), principal(call), store, transaction.nodeAccess())));
   }
 
   private static Operation named(Method method, String below, String id, String summary) {
@@ -121,16 +127,44 @@ record RoleRoutes(Logins logins) {
     String name = LoginRoute.checkedName(name(call));
     store.setRole(
         name, new Role(collections(body.texts("read")), collections(body.texts("write"))));
-    return LoginRoute.end(write(new JsonWriter(), name, store, store.grants()), logins);
+    return LoginRoute.end(write(new JsonWriter(), name, store, store.holders()), logins, List.of());
   }
 
   private JsonWriter changed(boolean isChanged) {
-    return LoginRoute.end(new JsonWriter().beginObject().name("changed").bool(isChanged), logins);
+    return changed(isChanged, List.of());
+  }
+
+  private JsonWriter changed(boolean isChanged, List<String> warnings) {
+    return LoginRoute.end(
+        new JsonWriter().beginObject().name("changed").bool(isChanged), logins, warnings);
+  }
+
+  /** Ends a role of a principal however it was given, and names the ways that remain. */
+  private JsonWriter revoke(String role, String principal, LoginStore store, NodeAccess node) {
+    boolean isChanged = store.withdraw(role, principal);
+    List<String> warnings = new ArrayList<>();
+    if (store.role(role) == null) {
+      warnings.add("no role has this name");
+    } else if (logins.carriesRoles(principal)) {
+      isChanged |= store.block(role, principal);
+      warnings.add(
+          "this node ignores the role in the principal's OIDC tokens until you grant it again");
+    } else if (!isChanged) {
+      warnings.add(
+          "the role was not granted to this principal: check its spelling in the list of roles");
+    }
+    if (store.rolesOf(principal, Set.of()).contains(role)) {
+      warnings.add("the principal still has the role, because it is granted to *");
+    }
+    if (node.isAllowed(new Principal(principal), NodeAccess.Permission.LOGIN_MANAGE)) {
+      warnings.add("the principal is an administrator, and needs no role");
+    }
+    return changed(isChanged, warnings);
   }
 
   private static JsonWriter list(LoginStore store) {
     var json = new JsonWriter().beginArray();
-    Map<String, Set<String>> grants = store.grants();
+    Map<String, Set<String>> grants = store.holders();
     store.roleNames().forEach(name -> write(json, name, store, grants).endObject());
     return json.endArray();
   }
@@ -143,13 +177,18 @@ record RoleRoutes(Logins logins) {
     writeNames(json, "read", role.read());
     writeNames(json, "write", role.write());
     json.name("fleet").bool(store.fleetRoles().containsKey(name));
-    writeNames(
-        json,
-        "principals",
-        grants.entrySet().stream()
-            .filter(it -> it.getValue().contains(name))
-            .map(Map.Entry::getKey)
-            .toList());
+    writeNames(json, "principals", having(name, grants));
+    List<String> revoked = having(name, store.blocked());
+    if (!revoked.isEmpty()) {
+      writeNames(json, "revoked", revoked);
+    }
     return json;
+  }
+
+  private static List<String> having(String role, Map<String, Set<String>> byPrincipal) {
+    return byPrincipal.entrySet().stream()
+        .filter(it -> it.getValue().contains(role))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

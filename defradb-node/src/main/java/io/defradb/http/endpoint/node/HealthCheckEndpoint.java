@@ -9,7 +9,7 @@ import io.defradb.http.Response;
 
 /**
  * The HTTP endpoint {@code GET /health-check}, which confirms that the node responds and that its
- * store works. Anyone may call it, so a failure has no details such as file names.
+ * store and its audit log work. Anyone may call it, so a failure has no details such as file names.
  */
 record HealthCheckEndpoint(NodeControl node) implements Endpoint {
   private static final String ALLOW_FULL = "allow_full_disk";
@@ -27,6 +27,9 @@ record HealthCheckEndpoint(NodeControl node) implements Endpoint {
 
   @Override
   public Response handle(HttpCall call) {
+    if (!node.isAuditWritable()) {
+      return unhealthy(ErrorCode.BUSY);
+    }
     return node.storeFailure()
         .filter(code -> code != ErrorCode.STORAGE_FULL || !call.lenientFlag(ALLOW_FULL))
         .map(HealthCheckEndpoint::unhealthy)
@@ -37,6 +40,7 @@ record HealthCheckEndpoint(NodeControl node) implements Endpoint {
     String text =
         switch (code) {
           case STORAGE_FULL -> "no space left on device: the node is read-only";
+          case BUSY -> "the audit log cannot be written: the node rejects all requests";
           case CORRUPT -> "store is corrupt: see the node's log";
           default -> "store failed: see the node's log";
         };

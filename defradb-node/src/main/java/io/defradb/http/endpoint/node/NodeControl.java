@@ -28,6 +28,9 @@ public interface NodeControl {
   /** Returns STORAGE_FULL, STORAGE_FAILED or CORRUPT if the store does not work fully. */
   Optional<ErrorCode> storeFailure();
 
+  /** Returns false while the audit log cannot be written, so that all requests are rejected. */
+  boolean isAuditWritable();
+
   /** Returns the operations of the node's fleet. */
   Fleet fleet();
 

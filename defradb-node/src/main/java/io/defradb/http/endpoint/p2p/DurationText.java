@@ -59,6 +59,7 @@ final class DurationText {
   }
 
   private static DefraException fault(String text) {
-    return new DefraException(ErrorCode.INVALID_ARGUMENT, text);
+    return new DefraException(
+        ErrorCode.INVALID_ARGUMENT, text + "; give a duration such as 30s, 5m or 1h30m");
   }
 }

@@ -32,6 +32,10 @@ final class AddSchemaEndpoint implements Endpoint {
             "add_schema",
             SchemaEndpoints.TAG,
             "Add a new schema definition")
+        .query(
+            "extend",
+            "Give existing types the fields and indexes that they lack",
+            "{\"type\":\"boolean\"}")
         .textBody(SchemaEndpoints.TEXT_SCHEMA)
         .answers(SharedSchema.COLLECTION.list());
   }
@@ -43,7 +47,10 @@ final class AddSchemaEndpoint implements Endpoint {
         false,
         transaction -> {
           var json = new JsonWriter().beginArray();
-          for (CollectionVersion version : editor.add(transaction, sdl)) {
+          for (CollectionVersion version :
+              call.queryFlag("extend")
+                  ? editor.addOrExtend(transaction, sdl)
+                  : editor.add(transaction, sdl)) {
             CollectionJson.write(json, version);
           }
           return Response.json(json.endArray());

@@ -31,6 +31,7 @@ class DurationTextTest {
     "9999999999h, time: invalid duration \"9999999999h\""
   })
   void givenNoDuration_whenRead_thenTheErrorIsNamed(String text, String fault) {
-    assertThatThrownBy(() -> DurationText.parse(text)).hasMessage(fault);
+    assertThatThrownBy(() -> DurationText.parse(text))
+        .hasMessage(fault + "; give a duration such as 30s, 5m or 1h30m");
   }
 }

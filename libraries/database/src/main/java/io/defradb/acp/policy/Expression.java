@@ -21,6 +21,11 @@ sealed interface Expression {
   /** Returns the operands, from left to right. */
   Stream<Expression> leaves();
 
+  /** Returns the operands whose actors are excluded from the result. */
+  default Stream<Expression> subtracted() {
+    return Stream.empty();
+  }
+
   /**
    * Returns the expression as the Go node's error messages show it, in the text format of protocol
    * buffers.
@@ -99,7 +104,14 @@ sealed interface Expression {
   }
 
   /** An operator with its right operand. */
-  record Step(Operator operator, Expression operand) {}
+  record Step(Operator operator, Expression operand) {
+    Stream<Expression> subtracted() {
+      List<Expression> inner = operand.subtracted().toList();
+      return operator == Operator.DIFFERENCE
+          ? operand.leaves().filter(leaf -> !inner.contains(leaf))
+          : inner.stream();
+    }
+  }
 
   /** Operands that are combined from left to right. */
   record Chain(Expression first, List<Step> steps) implements Expression {
@@ -126,6 +138,11 @@ sealed interface Expression {
       return Stream.concat(
           first.leaves(),
           steps.stream().flatMap(step -> Objects.requireNonNull(step).operand.leaves()));
+    }
+
+    @Override
+    public Stream<Expression> subtracted() {
+      return Stream.concat(first.subtracted(), steps.stream().flatMap(Step::subtracted));
     }
 
     @Override

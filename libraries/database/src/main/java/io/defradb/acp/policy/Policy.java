@@ -2,12 +2,15 @@ package io.defradb.acp.policy;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A validated access control policy, which defines resource types, the relations that users can
@@ -116,6 +119,25 @@ public final class Policy {
   public boolean isGranted(String resource, String permission, Predicate<String> hasRelation) {
     var question = new Question(resource, hasRelation);
     return question.isGranted(permission) && question.steps <= STEPS_MAX;
+  }
+
+  /**
+   * Returns whether a relation takes a permission away, as {@code banned} in {@code reader -
+   * banned} does.
+   */
+  public boolean isSubtracted(String resource, String relation) {
+    Map<String, Expression> expressions = permissions.getOrDefault(resource, Map.of());
+    Set<String> subtracted = new HashSet<>();
+    Deque<Expression> open = new ArrayDeque<>();
+    expressions.values().forEach(expression -> expression.subtracted().forEach(open::add));
+    while (!open.isEmpty()) {
+      if (open.remove() instanceof Expression.Named named && subtracted.add(named.name())) {
+        Stream.ofNullable(expressions.get(named.name()))
+            .flatMap(Expression::leaves)
+            .forEach(open::add);
+      }
+    }
+    return subtracted.contains(relation);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.defradb.db.apply;
 
 import io.defradb.multiformats.Cid;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -40,6 +41,14 @@ public final class CommitList {
   void replaceLast(Commit commit) {
     removeFrom(commits.size() - 1);
     add(commit);
+  }
+
+  /** Gives the last entry another time, if it is a commit. */
+  public void stampLast(Instant time) {
+    if (!commits.isEmpty() && last().entry().cid() != null) {
+      Commit last = last();
+      replaceLast(new Commit(last.entry().at(time), last.blocks(), last.image(), last.stateKey()));
+    }
   }
 
   Commit last() {

@@ -25,7 +25,7 @@ public final class Erasures {
 
   private final StoreDatabase database;
   private final Feed feed;
-  private final Reclaimer reclaimer;
+
   private final Retention.Filters filters;
   private final InstantSource clock;
   private final OrderProcessor processor;
@@ -42,7 +42,7 @@ public final class Erasures {
       InstantSource clock) {
     this.database = database;
     this.feed = feed;
-    this.reclaimer = reclaimer;
+
     this.filters = filters;
     this.clock = clock;
     this.processor = new OrderProcessor(database, reclaimer, clock, () -> peers);
@@ -195,12 +195,7 @@ public final class Erasures {
   }
 
   private StatusReader reader(Transaction transaction) {
-    String lasting = reclaimer.permanentBlockingReason();
-    return new StatusReader(
-        transaction,
-        peers,
-        feed.consumers(),
-        lasting.isEmpty() ? reclaimer.blockingReason() : lasting);
+    return new StatusReader(transaction, peers, feed.consumers(), processor::blockingReason);
   }
 
   public Peers peers() {

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,8 @@ public final class OrderProcessor {
   private final InstantSource clock;
   private final Supplier<ErasurePeers> peers;
   private final ReceiptRenewal renewal;
+  private final Map<String, String> copyByOrder = new ConcurrentHashMap<>();
+  private volatile OtherCopies copies = order -> Optional.empty();
 
   OrderProcessor(
       StoreDatabase database,
@@ -48,6 +51,17 @@ public final class OrderProcessor {
     this.clock = clock;
     this.peers = peers;
     this.renewal = new ReceiptRenewal(database, clock);
+  }
+
+  /** Makes orders wait for copies of their documents outside the store. */
+  public void waitFor(OtherCopies others) {
+    copies = others;
+  }
+
+  /** Returns why this node cannot confirm an order yet; empty if no cause is known. */
+  String blockingReason(String id) {
+    String lasting = reclaimer.permanentBlockingReason();
+    return lasting.isEmpty() ? copyByOrder.getOrDefault(id, reclaimer.blockingReason()) : lasting;
   }
 
   /** Runs a transaction that also works on a nearly full disk. */
@@ -200,6 +214,12 @@ public final class OrderProcessor {
       }
       receipt = receipt(transaction, order, stored.accepted());
     }
+    Optional<String> copy = copies.find(stored.order());
+    if (copy.isPresent()) {
+      copyByOrder.put(id, copy.get());
+      return;
+    }
+    copyByOrder.remove(id);
     writeIfUnchanged(
         id,
         stored,

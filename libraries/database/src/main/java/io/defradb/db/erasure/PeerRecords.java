@@ -84,6 +84,25 @@ public record PeerRecords(LocalState local) {
     return contacts.keySet();
   }
 
+  /** Remembers the peers that only other records know, because they may have any document. */
+  public void addKnownOf(PeerRecords other) {
+    other
+        .known()
+        .forEach(
+            (peer, isCapable) -> {
+              if (!isKnown(peer) && local.get(Space.ERASURE, key(FORGOTTEN + peer)) == null) {
+                putContact(peer, new Contact(isCapable, Long.MAX_VALUE));
+              }
+            });
+  }
+
+  /** Ends the trust in the peers that other records do not trust. */
+  public void limitTrustTo(PeerRecords other) {
+    trusted().stream()
+        .filter(peer -> !other.isTrusted(peer))
+        .forEach(peer -> local.delete(Space.ERASURE, key(TRUSTED + peer)));
+  }
+
   /** Removes everything about a peer, and notes the end of the log at this time. */
   void forget(String peer, long seq) {
     List.of(KNOWN, TRUSTED, POSITION).forEach(it -> local.delete(Space.ERASURE, key(it + peer)));

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Derives the status of orders from their receipts and from the known nodes. Not thread-safe. */
@@ -28,14 +29,16 @@ final class StatusReader {
   private final OrderHolders holders;
   private final Map<String, Long> forgotten;
   private final List<FeedConsumer> consumers;
-  private final String blockingReason;
+  private final UnaryOperator<String> blockingReason;
 
-  /** {@code blockingReason} says why this node's own work is delayed; it may be empty. */
+  /**
+   * {@code blockingReason} says why this node's own work on an order is delayed; it may be empty.
+   */
   StatusReader(
       Transaction transaction,
       ErasurePeers peers,
       List<FeedConsumer> consumers,
-      String blockingReason) {
+      UnaryOperator<String> blockingReason) {
     this.transaction = transaction;
     this.records = new ErasureRecords(transaction.local());
     this.peers = peers;
@@ -55,7 +58,7 @@ final class StatusReader {
     List<Node> nodes = new ArrayList<>();
     Node self =
         own == null || records.isWaiting(id)
-            ? new Node(peers.self(), "this node", State.PENDING, null, blockingReason)
+            ? new Node(peers.self(), "this node", State.PENDING, null, blockingReason.apply(id))
             : confirmed(peers.self(), "this node", own, signer);
     if (isForAnotherCollection(order)) {
       self = withDetail(self, withoutEffect(order));

@@ -5,6 +5,7 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +28,8 @@ import java.util.stream.Collectors;
  *     and when another collection takes the name; empty while the collection has documents but no
  *     active version
  * @param versionSwitches see {@link VersionSwitches}
- * @param fields the number of fields of the active version
+ * @param fields the names of the fields of the active version
+ * @param hasKey whether the active version declares a key
  */
 public record CollectionInfo(
     String name,
@@ -38,7 +40,8 @@ public record CollectionInfo(
     boolean isProtected,
     String removals,
     long versionSwitches,
-    int fields,
+    List<String> fields,
+    boolean hasKey,
     List<Publication> publications) {
 
   /** Describes the collections with these names, whether or not they exist. */
@@ -109,7 +112,8 @@ public record CollectionInfo(
         isProtected,
         isInactive ? "" : removals,
         switches,
-        active == null ? 0 : active.fields().size(),
+        active == null ? List.of() : active.fields().stream().map(CollectionField::name).toList(),
+        active != null && active.identity().hasKey(),
         Publications.of(transaction.local(), name));
   }
 

@@ -49,7 +49,7 @@ public final class FeedFloors {
     long floor = of(transaction, names);
     if (seq < floor) {
       throw new FeedGoneException(
-          "retention has removed the next entries",
+          "retention has removed the next entries, or a truncation has",
           feedId,
           floor + 1,
           transaction.log().newestSeq());

@@ -79,6 +79,19 @@ public final class StoreReader implements DocumentReader {
         record == null ? null : visible(collection, docId, record, isDeletedShown));
   }
 
+  @Override
+  public void reportIfHidden(CollectionVersion collection, DocId docId) {
+    if (collection.policy() == null || !principal.hasRoles()) {
+      return;
+    }
+    byte[] key = DocumentKey.of(catalog.shortId(collection.collectionId()), docId);
+    if (key != null
+        && overlay.get(ColumnFamilies.STATE, key) != null
+        && !access.isAllowed(principal, DocumentAccess.Permission.READ, collection, docId)) {
+      principal.rights().noteDenial(collection.name(), docId.text());
+    }
+  }
+
   private @Nullable StoredDocument visible(
       CollectionVersion collection, DocId docId, byte[] record, boolean isDeletedShown) {
     var view = new RecordView(record);

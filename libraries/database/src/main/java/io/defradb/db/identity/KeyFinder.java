@@ -55,6 +55,13 @@ public record KeyFinder(DocumentReader documents, LocalState local) {
     return others.isEmpty() ? found : new Found(others.get(0).docId(), others.get(0), 0);
   }
 
+  /** Returns the derived DocID of a key's active generation, or else of its next generation. */
+  public DocId latestDocId(CollectionVersion collection, Map<String, Value> key) {
+    DocId base = Generations.docId(collection, key, 0);
+    return latest(collection, key, base, documents.get(collection, base, true).orElse(null))
+        .docId();
+  }
+
   /** Searches from the recorded generation upwards, because not every writer records it. */
   private Found latest(
       CollectionVersion collection,

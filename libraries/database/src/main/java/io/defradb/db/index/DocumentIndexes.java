@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -153,18 +154,45 @@ public final class DocumentIndexes {
       // Conflict with concurrent transactions that write the same values.
       byte[] marker = keys.marker(collection, index.id(), entry);
       overlay.noteRead(ColumnFamilies.INDEX, marker);
-      try (Cursor taken =
-          overlay.cursor(ColumnFamilies.INDEX, keys.equal(collection, index.id(), entry))) {
-        while (taken.next()) {
-          if (!DocumentKey.docId(taken.key()).equals(docId)) {
-            onViolation.accept(violation(version, index, docId, values));
-            break;
-          }
-        }
+      if (isTaken(overlay, keys.equal(collection, index.id(), entry), docId)) {
+        onViolation.accept(violation(version, index, docId, values));
       }
       overlay.noteWrite(ColumnFamilies.INDEX, marker);
     }
     overlay.put(ColumnFamilies.INDEX, keys.entry(collection, index.id(), entry, docId), EMPTY);
+  }
+
+  private static boolean isTaken(Overlay overlay, KeyRange equal, DocId except) {
+    try (Cursor taken = overlay.cursor(ColumnFamilies.INDEX, equal)) {
+      while (taken.next()) {
+        if (!DocumentKey.docId(taken.key()).equals(except)) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  /** Returns the name of a unique index that a stored document violates. */
+  public Optional<String> violatedIndex(
+      Overlay overlay,
+      int collection,
+      CollectionVersion version,
+      DocId docId,
+      Map<String, Bytes> values) {
+    return version.indexes().stream()
+        .filter(IndexDescription::isUnique)
+        .filter(
+            index ->
+                isRepeating(version, index, values)
+                    || entries(version, index, values).stream()
+                        .anyMatch(
+                            entry ->
+                                !entry.contains(ValueCbor.NULL)
+                                    && isTaken(
+                                        overlay, keys.equal(collection, index.id(), entry), docId)))
+        .map(IndexDescription::name)
+        .findFirst();
   }
 
   /**

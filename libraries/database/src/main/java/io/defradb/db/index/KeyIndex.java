@@ -116,6 +116,22 @@ public final class KeyIndex {
     }
   }
 
+  /**
+   * Returns whether a stored document is an alias of a key that another active document has, too.
+   */
+  public boolean isShared(
+      Overlay overlay,
+      int collection,
+      CollectionVersion version,
+      DocId docId,
+      Map<String, Bytes> values) {
+    Map<String, Value> key = key(version, values);
+    DocId base = key.isEmpty() ? docId : DeclaredKey.docId(version, key);
+    return !base.equals(docId)
+        && (hasOwnKey(overlay, collection, version, base)
+            || aliases(overlay, collection, base, 2).size() > 1);
+  }
+
   /** Returns the values of a stored record; {@code null} if it is missing or deleted. */
   static @Nullable Map<String, Bytes> values(CollectionVersion version, byte @Nullable [] record) {
     return record == null || RecordView.isDeleted(record)

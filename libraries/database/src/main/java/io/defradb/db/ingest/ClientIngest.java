@@ -72,6 +72,7 @@ public final class ClientIngest {
           Rejected known = rejected.get(i);
           results.add(known != null ? known : applier.apply(batch.writes().get(i)));
         } catch (DefraException e) {
+          principal.noteFailure(e);
           rejected.put(i, rejection(e));
           return null;
         }

@@ -61,7 +61,7 @@ public final class Ingest {
         fence.check(snapshot.log(), clock.instant());
       }
       var applier = new OperationApplier(transaction, snapshot, principal, batch.partition());
-      return apply(batch, applier, transaction);
+      return apply(batch, applier, transaction, principal);
     }
   }
 
@@ -121,7 +121,8 @@ public final class Ingest {
     return feedId.get();
   }
 
-  private IngestResult apply(IngestBatch batch, OperationApplier applier, Transaction transaction) {
+  private IngestResult apply(
+      IngestBatch batch, OperationApplier applier, Transaction transaction, Principal principal) {
     Optional<StoredPosition> stored = storedPosition(batch, transaction);
     long done = stored.map(StoredPosition::offset).orElse(NOTHING_APPLIED);
     requireAll(batch.after(), done);
@@ -137,6 +138,7 @@ public final class Ingest {
       try {
         outcomes.add(applier.apply(operation));
       } catch (DefraException e) {
+        principal.noteFailure(e);
         throw isOperationsFault(e) ? new IngestException(i, operation.offset(), e) : e;
       }
     }

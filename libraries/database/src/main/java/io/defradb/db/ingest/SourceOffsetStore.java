@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *                              01 the same without digest
  * </pre>
  */
-final class SourceOffsetStore {
+public final class SourceOffsetStore {
   private static final int VERSION = 2;
   private static final int VERSION_WITHOUT_DIGEST = 1;
 
@@ -40,7 +40,7 @@ final class SourceOffsetStore {
   }
 
   /** Returns the positions of a sink; {@code null}: of all sinks. */
-  static List<StoredPosition> list(LocalState local, @Nullable String sink) {
+  public static List<StoredPosition> list(LocalState local, @Nullable String sink) {
     byte[] prefix = sink == null ? new byte[0] : write(out -> out.writeUTF(sink));
     var positions = new ArrayList<StoredPosition>();
     for (LocalState.Entry entry : local.list(Space.INGEST_POSITION, prefix)) {

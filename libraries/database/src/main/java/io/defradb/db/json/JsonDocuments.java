@@ -3,6 +3,7 @@ package io.defradb.db.json;
 import io.defradb.acp.Principal;
 import io.defradb.crdt.Counter;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.LocalState.Space;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.identity.DeclaredKey;
@@ -10,13 +11,16 @@ import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
+import io.defradb.document.FieldKind;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
+import io.defradb.document.ValueNotation;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +51,18 @@ public record JsonDocuments(
   public DocId upsert(@Nullable Object input) {
     return upsert(
         ValueConverter.EXACT.document(input, new JsonFields(collection)), EncryptionChoice.NONE);
+  }
+
+  /**
+   * Makes the transaction conflict with every concurrent transaction that calls this for the
+   * collection. Conflicts otherwise cover only the documents that were read, and not those that a
+   * query would find later.
+   */
+  public void excludeOthers() {
+    principal.rights().requireWrite(collection.name());
+    byte[] neverStored = collection.collectionId().getBytes(StandardCharsets.US_ASCII);
+    transaction.local().get(Space.GENERATION, neverStored);
+    transaction.local().delete(Space.GENERATION, neverStored);
   }
 
   /** Upserts converted values. The encryption applies only if the document is new. */
@@ -84,7 +100,8 @@ public record JsonDocuments(
         (name, value) -> {
           boolean isRelation = !collection.field(name).orElseThrow().isStored();
           int at = collection.indexOf(isRelation ? name + "_id" : name);
-          if (stored.isHidden(at) || !value.equals(stored.value(at))) {
+          FieldKind kind = collection.valueKind(collection.fields().get(at));
+          if (stored.isHidden(at) || !ValueNotation.areEqual(kind, value, stored.value(at))) {
             different.add(name);
           }
         });
@@ -112,6 +129,7 @@ public record JsonDocuments(
     Optional<StoredDocument> found =
         transaction.documents(principal).get(collection, parsed, isDeletedShown);
     if (found.isEmpty()) {
+      transaction.documents(principal).reportIfHidden(collection, parsed);
       transaction.noteMissed(collection, parsed);
     }
     return found.map(this::print);
@@ -145,6 +163,21 @@ public record JsonDocuments(
     requireActive(stored);
     JsonFields.requireNoDocId(changes);
     transaction.writer(principal).update(collection, id, changes);
+  }
+
+  /**
+   * Gives these values to the document that their {@code _docID} names, or upserts values without a
+   * DocID. Counters are totals.
+   */
+  public void updateOrUpsert(Map<String, Value> document, EncryptionChoice encryption) {
+    Map<String, Value> wanted = new LinkedHashMap<>(document);
+    if (!(wanted.remove(JsonFields.DOC_ID) instanceof Value.Text docId)) {
+      upsert(document, encryption);
+      return;
+    }
+    StoredDocument stored = stored(DocIds.parse(docId.value()));
+    requireActive(stored);
+    transaction.writer(principal).update(collection, stored.docId(), differences(stored, wanted));
   }
 
   /** Returns the changes that give a document the wanted values. */
@@ -184,6 +217,7 @@ public record JsonDocuments(
   private StoredDocument stored(DocId docId) {
     Optional<StoredDocument> stored = transaction.documents(principal).get(collection, docId, true);
     if (stored.isEmpty()) {
+      transaction.documents(principal).reportIfHidden(collection, docId);
       transaction.writer(principal).requireNotEvicted(collection, docId);
     }
     return stored.orElseThrow(JsonDocuments::notFound);

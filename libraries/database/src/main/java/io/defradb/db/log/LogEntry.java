@@ -211,6 +211,15 @@ public record LogEntry(
 
   /** Returns a copy without the conflicts of some fields. */
   public LogEntry withoutConflicts(Set<String> omitted) {
+    return with(time, conflicts.stream().filter(it -> !omitted.contains(it.field())).toList());
+  }
+
+  /** Returns a copy with another time. */
+  public LogEntry at(Instant newTime) {
+    return with(newTime, conflicts);
+  }
+
+  private LogEntry with(Instant newTime, List<Conflict> newConflicts) {
     return new LogEntry(
         seq,
         txnIndex,
@@ -223,12 +232,12 @@ public record LogEntry(
         fields,
         height,
         heads,
-        time,
+        newTime,
         origin,
         signer,
         isDeleted,
         isWaitingForKey,
-        conflicts.stream().filter(conflict -> !omitted.contains(conflict.field())).toList(),
+        newConflicts,
         user);
   }
 }

@@ -4,6 +4,8 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.SignatureCheck;
 import io.defradb.db.CommitAccess;
+import io.defradb.db.LocalState;
+import io.defradb.db.account.UnseenConflicts;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.DeltaCipher;
 import io.defradb.db.apply.HeadSet;
@@ -29,6 +31,7 @@ final class MergeContext {
   private final MergeSource source;
   private final SignatureCheck signatures;
   private final DeferredFields deferredFields;
+  private final UnseenConflicts unseenConflicts;
 
   /** The composite of each field block that this merge has applied. */
   private final Map<Cid, Cid> composites = new HashMap<>();
@@ -41,15 +44,12 @@ final class MergeContext {
   /** A signed child of each first commit of the plan; {@code null} until it is needed. */
   private @Nullable Map<Cid, Cid> successors;
 
-  MergeContext(
-      Overlay overlay,
-      MergeSource source,
-      SignatureCheck signatures,
-      DeferredFields deferredFields) {
+  MergeContext(Overlay overlay, MergeSource source, SignatureCheck signatures, LocalState local) {
     this.overlay = overlay;
     this.source = source;
     this.signatures = signatures;
-    this.deferredFields = deferredFields;
+    this.deferredFields = new DeferredFields(local);
+    this.unseenConflicts = new UnseenConflicts(local);
   }
 
   Overlay overlay() {
@@ -62,6 +62,10 @@ final class MergeContext {
 
   DeferredFields deferredFields() {
     return deferredFields;
+  }
+
+  UnseenConflicts unseenConflicts() {
+    return unseenConflicts;
   }
 
   /** Sets the plan in which {@link #author} looks for successors. */

@@ -4,15 +4,19 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.dag.SealedBlocks;
+import io.defradb.db.account.OwnCommits;
+import io.defradb.db.account.UnseenConflicts;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.apply.DocumentState;
 import io.defradb.db.apply.HeadSet;
+import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -87,7 +91,7 @@ final class MergedDocument {
     if (isLast) {
       replay();
     }
-    return applier.finish(cid, composite, blocks, signer, conflicts.list());
+    return applier.finish(cid, composite, blocks, signer, recordConflicts(cid));
   }
 
   /**
@@ -116,7 +120,21 @@ final class MergedDocument {
     replay();
     applier.alsoChange(correction.get());
     return applier.finish(
-        cid, composite, blocks, signer, isConcurrent ? conflicts.list() : List.of());
+        cid, composite, blocks, signer, isConcurrent ? recordConflicts(cid) : List.of());
+  }
+
+  /** Returns the conflicts of a commit, and keeps those with own writes for the application. */
+  private List<Conflict> recordConflicts(Cid cid) {
+    for (Conflict conflict : conflicts.list()) {
+      if (!applier.state().record().isDeleted()
+          && !collection.isSecret(conflict.field())
+          && context.source().entry(conflict.other()).filter(OwnCommits::isOwn).isPresent()) {
+        context
+            .unseenConflicts()
+            .add(shortId, docId, new UnseenConflicts.Pair(cid, conflict.other()));
+      }
+    }
+    return conflicts.list();
   }
 
   /** Returns whether the blocks of a field are applied only after their parents. */
@@ -207,6 +225,10 @@ final class MergedDocument {
         && current != null
         && !current.value().equals(plain)) {
       conflicts.noteConflict(name, block, plain, current, effect == DocumentState.Effect.WON);
+    } else if (block.delta() instanceof Delta.Counter
+        && current != null
+        && InitialCounters.areShared(collection)) {
+      conflicts.noteSharedCount(name, block, plain, current);
     }
     switch (effect) {
       case OUT_OF_ORDER -> replayed.add(number);

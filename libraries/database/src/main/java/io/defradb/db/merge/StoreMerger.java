@@ -60,8 +60,7 @@ public final class StoreMerger implements BlockMerger {
     this.local = local;
     this.decoder = decoder;
     this.source = new MergeSource(target, commits, local, decoder);
-    this.context =
-        new MergeContext(target.overlay(), source, signatures, new DeferredFields(local));
+    this.context = new MergeContext(target.overlay(), source, signatures, local);
   }
 
   @Override

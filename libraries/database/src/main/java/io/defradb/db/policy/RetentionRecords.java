@@ -9,6 +9,8 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +52,11 @@ public final class RetentionRecords {
     /** The time, in epoch seconds, at which this node has left its hubs; 0 after the next audit. */
     MOVED_AT('G'),
     /** The fewest confirmations of an eviction that has not needed all keepers; 0 without one. */
-    FEWEST_COPIES('F');
+    FEWEST_COPIES('F'),
+    /** The time of the last eviction, cut or truncation, in epoch microseconds. */
+    REMOVED_AT('V'),
+    /** The time at which the policy was last changed, in epoch microseconds. */
+    POLICY_SET_AT('W');
 
     private final char tag;
 
@@ -262,6 +268,15 @@ public final class RetentionRecords {
   /** Returns a number; 0 if it was never set. */
   public long get(Figure figure) {
     return read(figure.tag).map(ByteSource::varint).orElse(0L);
+  }
+
+  /** Returns a figure in epoch microseconds; the epoch if it was never set. */
+  public Instant time(Figure figure) {
+    return Instant.EPOCH.plus(get(figure), ChronoUnit.MICROS);
+  }
+
+  public void setTime(Figure figure, Instant time) {
+    set(figure, Math.max(1, time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000));
   }
 
   public void set(Figure figure, long value) {

@@ -5,6 +5,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.UnloggedRights;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
+import io.defradb.db.account.UnseenConflicts;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.HeadList;
@@ -23,6 +24,7 @@ import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.merge.DeferredFields;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.summary.CounterSums;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
@@ -48,6 +50,10 @@ public final class Removal {
   private final FieldKeyRemoval fieldKeys;
   private final DeferredFields deferredFields;
   private final Map<String, Long> floors = new HashMap<>();
+
+  /** The collections with documents that views must no longer show, by ID. */
+  private final Map<String, CollectionVersion> withdrawn = new HashMap<>();
+
   private boolean isDigestChanged;
 
   public Removal(Transaction transaction, ApplyContext target) {
@@ -155,6 +161,7 @@ public final class Removal {
         new AccountStore(transaction)
             .resolve(Reason.PARTLY_RETURNED, collection.name(), List.of(docId));
       }
+      withdrawn.put(collectionId, collection);
       append(LogEntry.Kind.ERASURE, docId, collection.versionId());
     }
   }
@@ -162,6 +169,7 @@ public final class Removal {
   /** Removes a document without a marker. The caller removes its values from the {@link #log}. */
   public void discard(CollectionVersion collection, DocId docId) {
     removeState(collection, target.markers().of(collection.collectionId(), docId));
+    withdrawn.put(collection.collectionId(), collection);
     isDigestChanged = true;
   }
 
@@ -216,6 +224,8 @@ public final class Removal {
     markers.delete(MarkerIndex.HANDOVER);
     deferredFields.forget(DocumentKey.collection(key), docId);
     new VersionEntries(transaction.local(), DocumentKey.collection(key)).forgetFields(docId);
+    new UnseenConflicts(transaction.local())
+        .remove(DocumentKey.collection(key), docId, any -> true);
     fieldKeys.remove(collection, docId);
     return record;
   }
@@ -244,6 +254,14 @@ public final class Removal {
    * twice.
    */
   public void finish() {
+    transaction.viewStamps().ifPresent(stamps -> withdrawn.values().forEach(stamps::invalidate));
+    floors.keySet().stream()
+        .flatMap(id -> target.catalog().activeById(id).stream())
+        .forEach(
+            collection ->
+                new RetentionRecords(transaction, collection)
+                    .setTime(RetentionRecords.Figure.REMOVED_AT, target.clock().instant()));
+
     if (isDigestChanged || log.values().containsKey(transaction.log().newestSeq())) {
       append(LogEntry.Kind.GAP, null, "");
     }

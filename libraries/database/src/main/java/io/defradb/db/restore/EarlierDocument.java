@@ -1,5 +1,6 @@
 package io.defradb.db.restore;
 
+import io.defradb.acp.RightsStore;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
@@ -11,6 +12,7 @@ import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.identity.Generations;
 import io.defradb.db.keys.StoredFields;
+import io.defradb.db.log.LogEntry;
 import io.defradb.db.merge.AcceptedHistory;
 import io.defradb.db.removal.Removal;
 import io.defradb.db.secret.FieldKeys;
@@ -64,7 +66,14 @@ final class EarlierDocument {
     Set<Cid> parents = new HashSet<>();
     for (Deque<Cid> open = new ArrayDeque<>(current); !open.isEmpty(); ) {
       Cid cid = open.remove();
-      long seq = commits.entry(cid).orElseThrow(() -> missing(cid)).seq();
+      LogEntry entry = commits.entry(cid).orElseThrow(() -> missing(cid));
+      long seq = entry.seq();
+      if (seq > point && entry.kind() == LogEntry.Kind.RETURN) {
+        throw new UnreachablePointException(
+            List.of(
+                "the evicted document " + docId.text() + " has returned and changed since then"),
+            false);
+      }
       Block commit = commits.block(cid).orElseThrow(() -> missing(cid));
       seqs.add(seq);
       commit.heads().stream().filter(seen::add).forEach(open::add);
@@ -131,6 +140,10 @@ final class EarlierDocument {
 
   void discard(Removal removal) {
     removal.discard(collection, docId);
+    RightsStore rights = removal.transaction().rights();
+    if (heads.isEmpty() && rights.governs(collection)) {
+      rights.unregister(collection, docId);
+    }
     if (heads.isEmpty() && Generations.of(collection, undoneCreation) > 0) {
       Generations.forget(removal.transaction().local(), collection, undoneCreation);
     }

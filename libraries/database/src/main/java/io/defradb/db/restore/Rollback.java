@@ -1,11 +1,11 @@
 package io.defradb.db.restore;
 
 import io.defradb.db.CommitReader;
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.EntryCollections;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.apply.HeadSet;
-import io.defradb.db.feed.FeedFloors;
 import io.defradb.db.feed.FeedOrigins;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
@@ -13,14 +13,16 @@ import io.defradb.db.log.LogReader;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -28,10 +30,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the documents of a restored store back to an earlier point of its log. Each document that
- * has changed since is removed, and its earlier commits are applied again. Types, rights, erasures
- * and positions stay as they are. Nothing else may use the store, and after a failure it is
- * unusable.
+ * Takes the documents, types and grants of a restored store back to an earlier point of its log.
+ * Each document that has changed since is removed, and its earlier commits are applied again.
+ * Revocations, erasures and positions stay as they are. Nothing else may use the store, and after a
+ * failure it is unusable.
  */
 public final class Rollback {
   /** The key of the log's end after the last rollback. Entries before it are out of order. */
@@ -52,51 +54,72 @@ public final class Rollback {
   }
 
   /**
-   * Undoes the changes of documents after a point, and returns its sequence number.
+   * The result of a rollback.
    *
-   * @throws DefraException INVALID_ARGUMENT if the store no longer has the state of that point
+   * @param seq the last entry of the log that is not undone
+   * @param differences describe the later changes that have stayed, and the rights that have ended
    */
-  public static long run(StoreDatabase database, RestorePoint wanted) {
-    long point;
-    try (Transaction transaction = database.begin(true)) {
-      point = wanted.resolve(transaction.log());
-      if (point >= database.lastSeq()) {
-        return database.lastSeq();
-      }
-      requireHistory(transaction, point);
-    }
-    new Rollback(database, point).run();
-    return point;
-  }
+  public record Result(long seq, List<String> differences) {}
 
-  private static void requireHistory(Transaction transaction, long point) {
-    byte[] rewritten = transaction.local().get(Space.RESTORE, REWRITTEN);
-    if (rewritten != null && point < LogKeys.seq(rewritten)) {
-      throw unreachable("the node was restored as of an earlier point since then");
+  /**
+   * Undoes the changes after a point.
+   *
+   * @param isInexactAccepted whether changes that cannot be undone may stay
+   * @throws UnreachablePointException if the store no longer has the state of that point
+   */
+  public static Result run(StoreDatabase database, RestorePoint wanted, boolean isInexactAccepted) {
+    long point;
+    Instant time;
+    var types = new EarlierTypes();
+    List<String> differences = new ArrayList<>();
+    try (Transaction transaction = database.begin(true)) {
+      point = Math.min(wanted.resolve(transaction.log()), database.lastSeq());
+      time = wanted.earliest(transaction.log());
+      byte[] rewritten = transaction.local().get(Space.RESTORE, REWRITTEN);
+      if (rewritten != null && point < LogKeys.seq(rewritten)) {
+        throw unreachable("the node was restored as of an earlier point since then");
+      }
+      database.inspect(true, view -> types.read(view, point));
+      differences.addAll(types.irreversible());
+      transaction.catalog().active().stream()
+          .filter(it -> !types.isAdded(it.collectionId()))
+          .flatMap(it -> LaterRemovals.find(transaction, it, point, time).stream())
+          .forEach(differences::add);
+      if (wanted instanceof RestorePoint.Time
+          && HistoryGap.all(transaction.local()).stream().anyMatch(gap -> gap.contains(time))) {
+        differences.add("the node was later restored from a backup that ends before that time");
+      }
     }
-    if (FeedFloors.of(transaction, Set.of()) > point) {
-      throw unreachable("retention has removed later commits");
+    if (!differences.isEmpty() && !isInexactAccepted) {
+      throw new UnreachablePointException(differences, true);
     }
-    if (transaction.catalog().removedUpTo().values().stream().anyMatch(seq -> seq >= point)) {
-      throw unreachable("a collection was dropped since then");
+    differences.replaceAll(change -> "not undone: " + change);
+    if (point < database.lastSeq()) {
+      long grants = new RestoredRelationships(database).undoGrants(point, time);
+      if (grants > 0) {
+        differences.add(
+            "removed, because they were granted later, or revoked and granted again: relationships to documents ("
+                + grants
+                + ")");
+      }
+      new Rollback(database, point).run(types);
     }
+    return new Result(point, differences);
   }
 
   private static DefraException unreachable(String reason) {
-    return new DefraException(
-        ErrorCode.INVALID_ARGUMENT,
-        "the backup cannot be taken back to that point, because "
-            + reason
-            + ": restore an earlier backup with --backup");
+    return new UnreachablePointException(List.of(reason), false);
   }
 
-  private void run() {
+  private void run(EarlierTypes types) {
+    ConflictRetry.OWN.commit(database, transaction -> types.activate(transaction.catalog()));
     for (long done = point; done < end; ) {
       done = undoAfter(done);
     }
     if (!branchable.isEmpty()) {
       resetCollectionHeads();
     }
+    ConflictRetry.OWN.commit(database, transaction -> types.complete(transaction.catalog()));
     try (Transaction transaction = database.begin(false)) {
       transaction.local().put(Space.RESTORE, REWRITTEN, LogKeys.seq(database.lastSeq()));
       FeedOrigins.clear(transaction.local());
@@ -120,6 +143,9 @@ public final class Rollback {
         }
         last = entry.seq();
         DocId docId = entry.docId();
+        if (EntryCollections.of(transaction.catalog(), transaction.commits(), entry).isEmpty()) {
+          continue; // its collection was dropped
+        }
         if (entry.kind() == LogEntry.Kind.COLLECTION) {
           branchable.add(collection(transaction, entry).collectionId());
           seqs.add(last);
@@ -147,7 +173,7 @@ public final class Rollback {
       return null;
     }
     if (transaction.commits().isCut(docId)) {
-      throw unreachable("retention has cut the history of a changed document").with("DocID", docId);
+      throw unreachable("retention has cut the history of the changed document " + docId.text());
     }
     return new EarlierDocument(transaction, collection, docId, tip.heads(), point);
   }

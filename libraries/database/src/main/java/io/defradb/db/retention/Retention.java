@@ -114,7 +114,11 @@ public final class Retention {
             if (policy != null) {
               validate(transaction, version, policy);
             }
-            new RetentionRecords(transaction, version).setPolicy(policy);
+            var records = new RetentionRecords(transaction, version);
+            if (!Objects.equals(policy, records.policy())) {
+              records.setTime(RetentionRecords.Figure.POLICY_SET_AT, context.clock().instant());
+            }
+            records.setPolicy(policy);
             transaction.afterCommit(
                 () -> context.database().sizeLimits().clear(version.collectionId()));
             transaction.commit();

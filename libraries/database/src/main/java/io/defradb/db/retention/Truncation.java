@@ -159,6 +159,7 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
     var records = new RetentionRecords(transaction, current);
     records.set(RetentionRecords.Figure.TRUNCATED_AT, context.clock().instant().getEpochSecond());
     records.add(RetentionRecords.Figure.TRUNCATION_STEPS, 1);
+    records.setTime(RetentionRecords.Figure.REMOVED_AT, context.clock().instant());
     return new Page(removed.size(), listed.peek());
   }
 

@@ -95,4 +95,9 @@ record RoleCheckedReader(DocumentReader reader, CollectionRights rights) impleme
     rights.requireRead(collection.name());
     return reader.asOf(collection, cid, isDeletedShown, held);
   }
+
+  @Override
+  public void reportIfHidden(CollectionVersion collection, DocId docId) {
+    reader.reportIfHidden(collection, docId);
+  }
 }

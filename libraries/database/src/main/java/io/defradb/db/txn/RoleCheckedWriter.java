@@ -95,4 +95,22 @@ record RoleCheckedWriter(DocumentWriter writer, CollectionRights rights) impleme
     rights.requireWrite(collection.name());
     rights.requireRead(collection.name());
   }
+
+  /** The rights of the wrapped writer: they allow every collection, and pass denials on. */
+  record Unchecked(CollectionRights caller) implements CollectionRights {
+    @Override
+    public boolean mayRead(String collection) {
+      return true;
+    }
+
+    @Override
+    public boolean mayWrite(String collection) {
+      return true;
+    }
+
+    @Override
+    public void noteDenial(String collection, String docId) {
+      caller.noteDenial(collection, docId);
+    }
+  }
 }

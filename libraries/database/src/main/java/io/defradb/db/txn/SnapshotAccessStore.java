@@ -3,6 +3,8 @@ package io.defradb.db.txn;
 import io.defradb.acp.AccessSnapshot;
 import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * snapshot.
  */
 record SnapshotAccessStore(LocalState local) implements AccessSnapshot {
+  private static final int PAGE = 1_000;
+
   @Override
   public byte @Nullable [] get(byte[] key) {
     return local.get(Space.ACCESS, key);
@@ -33,6 +37,14 @@ record SnapshotAccessStore(LocalState local) implements AccessSnapshot {
 
   @Override
   public void forEach(byte[] prefix, BiConsumer<byte[], byte[]> visitor) {
-    local.list(Space.ACCESS, prefix).forEach(entry -> visitor.accept(entry.key(), entry.value()));
+    for (byte[] from = prefix; ; ) {
+      List<LocalState.Entry> page = local.list(Space.ACCESS, prefix, from, PAGE);
+      page.forEach(entry -> visitor.accept(entry.key(), entry.value()));
+      if (page.size() < PAGE) {
+        return;
+      }
+      byte[] last = page.get(PAGE - 1).key();
+      from = Arrays.copyOf(last, last.length + 1);
+    }
   }
 }

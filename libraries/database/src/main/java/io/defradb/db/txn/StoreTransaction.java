@@ -19,6 +19,7 @@ import io.defradb.db.ReadListener;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnloggedRights;
+import io.defradb.db.ViewStamps;
 import io.defradb.db.account.UndeliveredDocuments;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
@@ -26,6 +27,7 @@ import io.defradb.db.apply.CommitList;
 import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.TransactionCatalog;
+import io.defradb.db.catalog.TypeHistory;
 import io.defradb.db.feed.FormerReaders;
 import io.defradb.db.feed.VersionSwitches;
 import io.defradb.db.fetch.StoreCommits;
@@ -52,6 +54,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -321,7 +324,7 @@ final class StoreTransaction implements Transaction {
             new KeyFinder(documents(unrestricted), local()),
             database.settings(),
             access,
-            unrestricted,
+            principal.with(new RoleCheckedWriter.Unchecked(principal.rights())),
             migrations());
     return principal.hasRoles() ? new RoleCheckedWriter(writer, principal.rights()) : writer;
   }
@@ -347,6 +350,12 @@ final class StoreTransaction implements Transaction {
             versionId,
             database.settings().clock().instant(),
             origin);
+    if (op == LogEntry.Op.UPDATE) {
+      catalog
+          .anyByVersionId(versionId)
+          .ifPresent(
+              version -> new TypeHistory(local()).add(entry, firstCatalog, version.collectionId()));
+    }
     commits.add(Commit.ofEntry(entry));
   }
 
@@ -382,6 +391,9 @@ final class StoreTransaction implements Transaction {
     // A document that this transaction adds has had no readers.
     LostReaders former =
         reader.wasStored(version, docId) || isEvicted(version, docId) ? lost : LostReaders.NONE;
+    if (reader.wasStored(version, docId) || reader.tip(version, docId).isEmpty()) {
+      invalidateViews(version, docId, actor, lost);
+    }
     var change = new RelationshipChange(List.of(actor), former.actors(), former.exceptions());
     if (!former.actors().isEmpty()) {
       new FormerReaders(this, version).add(docId, change);
@@ -393,6 +405,9 @@ final class StoreTransaction implements Transaction {
       CollectionVersion collection, DocId docId, boolean isOwnerReplaced, LostReaders lost) {
     CommitReader.Tip tip = reader.tip(collection, docId).orElse(null);
     if (tip == null) {
+      if (isEvicted(collection, docId)) {
+        invalidateViews(collection, docId, "*", lost);
+      }
       noteUnlogged(collection, docId);
       return;
     }
@@ -440,6 +455,29 @@ final class StoreTransaction implements Transaction {
     } else {
       new UnloggedRights(this).addIfRevoked(collection, docId, now);
     }
+  }
+
+  @Override
+  public Optional<ViewStamps> viewStamps() {
+    return Optional.of(new ViewStamps(accessStore, local(), catalog, database.settings().clock()));
+  }
+
+  /** Withdraws the rows of views if a document, or possibly a field, is no longer public. */
+  private void invalidateViews(
+      CollectionVersion collection, DocId docId, String actor, LostReaders lost) {
+    if (viewStamps().orElseThrow().noteBans(this, collection, docId)) {
+      accessStore.noteChange();
+    }
+    if (lost.actors().contains("*")
+        || (actor.equals("*") && !collection.fieldPolicies().isEmpty())) {
+      accessStore.noteChange();
+      viewStamps().orElseThrow().invalidate(collection);
+    }
+  }
+
+  @Override
+  public void stampEnd() {
+    commits.stampLast(database.settings().clock().instant());
   }
 
   @Override

@@ -9,12 +9,14 @@ import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogCodec;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.txn.Inspection;
+import io.defradb.db.write.WriteRules;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
@@ -138,7 +140,17 @@ final class EntryChecks {
                 entries.isMaintained(entry)
                     && view.overlay().get(ColumnFamilies.INDEX, entry) == null)
         .findFirst()
-        .map(entry -> Finding.of(Finding.Kind.INDEX, collection, docId, "an index lacks it"));
+        .map(entry -> Finding.of(Finding.Kind.INDEX, collection, docId, "an index lacks it"))
+        .or(() -> brokenRule(view, collection, docId, record));
+  }
+
+  private static Optional<Finding> brokenRule(
+      Inspection view, CollectionVersion collection, DocId docId, DocumentRecord record) {
+    return record.isDeleted() || !collection.isActive()
+        ? Optional.empty()
+        : new WriteRules(view.overlay(), view.transaction().catalog(), view.indexes(), collection)
+            .broken(docId, StoredFields.values(collection, record))
+            .map(rule -> Finding.of(Finding.Kind.RULE, collection, docId, rule));
   }
 
   static Optional<Finding> index(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {

@@ -23,7 +23,11 @@ public record Finding(Kind kind, String subject, String detail) {
     DOCUMENT,
     INDEX,
     /** Data that a repair has not recovered. */
-    LOST;
+    LOST,
+    /**
+     * An intact document breaks a rule that a write checks, as after concurrent writes of peers.
+     */
+    RULE;
 
     public String label() {
       return name().toLowerCase(Locale.ROOT);

@@ -45,7 +45,10 @@ public final class Verifier {
     }
   }
 
-  /** Verifies blocks, signatures, heads, values and indexes, and decrypts all other entries. */
+  /**
+   * Verifies blocks, signatures, heads, values, indexes and the rules of writes, and decrypts all
+   * other entries.
+   */
   public void checkContent(StoreDatabase database) {
     Check readable = (view, blocks, key, value) -> Optional.empty();
     scan(database, ColumnFamilies.SYSTEM, "types", readable);

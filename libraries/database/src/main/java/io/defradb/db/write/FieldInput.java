@@ -62,9 +62,7 @@ final class FieldInput {
         continue;
       }
       if (field.kind() instanceof SchemaFieldKind.Scalar scalar && field.isInSchema()) {
-        checkSize(field, value);
-        checkFinite(field, value);
-        version.identity().logicalTypes().requireFit(name, value);
+        check(version, field, value);
         return new Written(field, version.fieldNumber(i), scalar.kind(), field.crdt(), value);
       }
       boolean isPrimary = field.isPrimary() && !field.kind().isArray();
@@ -95,6 +93,22 @@ final class FieldInput {
       case MAP -> ((Value.Fields) value).values().values().forEach(FieldInput::requireFinite);
       case NULL, BOOL, INT, TEXT -> {}
     }
+  }
+
+  /** Returns whether a write of a value would pass the checks of its field. */
+  static boolean fits(CollectionVersion version, CollectionField field, Value value) {
+    try {
+      check(version, field, value);
+      return true;
+    } catch (DefraException unfit) {
+      return false;
+    }
+  }
+
+  private static void check(CollectionVersion version, CollectionField field, Value value) {
+    checkSize(field, value);
+    checkFinite(field, value);
+    version.identity().logicalTypes().requireFit(field.name(), value);
   }
 
   private static void checkSize(CollectionField field, Value value) {

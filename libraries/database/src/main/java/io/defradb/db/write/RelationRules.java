@@ -1,5 +1,6 @@
 package io.defradb.db.write;
 
+import io.defradb.db.Catalog;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.index.SystemIndexes;
 import io.defradb.document.DocId;
@@ -32,20 +33,25 @@ final class RelationRules {
       DocId docId,
       Collection<FieldInput.Written> fields) {
     for (FieldInput.Written field : fields) {
-      String name = field.field().name();
+
       if (!(field.value() instanceof Value.Text target) || field.kind() != FieldKind.ID) {
         continue;
       }
       DocIds.parse(target.value());
-      if (SystemIndexes.isRelationKey(field.field())) {
-        CollectionField relation =
-            collection.field(name.substring(0, name.length() - "_id".length())).orElse(null);
-        if (relation != null
-            && RelationSides.isOneToOne(collection, relation, into.catalog()::activeById)) {
-          requireFree(into, collection, docId, field, target);
-        }
+      if (isOneToOneKey(into.catalog(), collection, field.field())) {
+        requireFree(into, collection, docId, field, target);
       }
     }
+  }
+
+  static boolean isOneToOneKey(
+      Catalog catalog, CollectionVersion collection, CollectionField field) {
+    String name = field.name();
+    return SystemIndexes.isRelationKey(field)
+        && collection
+            .field(name.substring(0, name.length() - "_id".length()))
+            .filter(relation -> RelationSides.isOneToOne(collection, relation, catalog::activeById))
+            .isPresent();
   }
 
   private static void requireFree(

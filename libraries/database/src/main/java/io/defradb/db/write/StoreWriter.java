@@ -468,7 +468,11 @@ public final class StoreWriter implements DocumentWriter {
 
   private boolean isAllowed(
       CollectionVersion collection, DocId docId, DocumentAccess.Permission permission) {
-    return access.isAllowed(principal, permission, collection, docId);
+    boolean isAllowed = access.isAllowed(principal, permission, collection, docId);
+    if (!isAllowed) {
+      principal.rights().noteDenial(collection.name(), docId.text());
+    }
+    return isAllowed;
   }
 
   private static DefraException notFound() {

@@ -56,6 +56,12 @@ public interface Sync extends AutoCloseable {
   }
 
   /**
+   * Removes the conflicts of a collection from the status. The listeners and the resolver of a
+   * typed collection do that for each conflict that they handle.
+   */
+  default void acknowledgeConflicts(String collection) {}
+
+  /**
    * Fetches the documents that match a filter, also those that retention has evicted. It asks the
    * collection's keepers, or connected peers if it never had any.
    *

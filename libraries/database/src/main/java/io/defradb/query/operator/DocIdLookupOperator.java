@@ -35,6 +35,7 @@ final class DocIdLookupOperator implements Operator {
       if (found.isPresent()) {
         return new DocumentRow(found.get());
       }
+      documents.reportIfHidden(plan.collection(), docId);
       transaction.noteMissed(plan.collection(), docId);
     }
     return null;

@@ -12,6 +12,8 @@ import io.defradb.db.Transaction;
 import io.defradb.db.ValueRange;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.lens.Lenses;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -21,6 +23,7 @@ import io.defradb.query.plan.RowCondition;
 import io.defradb.query.plan.SelectPlan;
 import io.defradb.schema.CollectionVersion;
 import java.util.Iterator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ExecutionContext {
   private final Transaction transaction;
+  private final Principal principal;
   private final CollectionRights rights;
   private final DocumentReader documents;
   private final MemoryBudget budget;
@@ -44,6 +48,7 @@ public final class ExecutionContext {
   private final Operators operators = new Operators(this);
   private final RowWriter writer = new RowWriter(this);
   private @Nullable Analysis analysis;
+  private @Nullable Function<CollectionVersion, PlanNode.View> viewPlanner;
 
   /** Creates a context in which relations ignore deleted documents. */
   public ExecutionContext(Transaction transaction, Principal principal, QueryLimits limits) {
@@ -68,6 +73,7 @@ public final class ExecutionContext {
       boolean isDeletedShown,
       MemoryBudget budget) {
     this.transaction = transaction;
+    this.principal = principal;
     this.rights = principal.rights();
     this.documents = transaction.documents(principal);
     this.budget = budget;
@@ -134,6 +140,7 @@ public final class ExecutionContext {
   /** Replaces the stored rows of a materialized view with the current ones. */
   public void refresh(PlanNode.View plan) {
     MaterializedViewRows viewRows = materializedRows(plan.view());
+    transaction.viewStamps().ifPresent(stamps -> stamps.noteRefresh(plan.view(), transaction));
     long rows = 0;
     try (var made = new ViewOperator(this, plan)) {
       for (byte[] row = made.nextJson(); row != null; row = made.nextJson()) {
@@ -141,6 +148,44 @@ public final class ExecutionContext {
       }
     }
     viewRows.deleteFrom(rows);
+  }
+
+  /**
+   * Sets how a materialized view is planned whose stored rows are withdrawn. Returns this context.
+   */
+  public ExecutionContext planningViewsBy(Function<CollectionVersion, PlanNode.View> planner) {
+    viewPlanner = planner;
+    return this;
+  }
+
+  /**
+   * Reads the rows of a materialized view. Withdrawn rows are computed as a refresh would, and the
+   * rows of a banned caller with its own rights.
+   */
+  Operator open(PlanNode.MaterializedView plan) {
+    CollectionVersion view = plan.view();
+    boolean isBanned =
+        transaction
+            .viewStamps()
+            .map(stamps -> stamps.isBanned(view, principal.did()))
+            .orElse(false);
+    if (!isBanned && transaction.viewStamps().map(stamps -> stamps.isValid(view)).orElse(true)) {
+      return new MaterializedViewOperator(this, plan);
+    }
+    rights.requireRead(view.name());
+    Function<CollectionVersion, PlanNode.View> planner = viewPlanner;
+    if (planner == null) {
+      throw new DefraException(
+          ErrorCode.UNSUPPORTED, "refresh the view first", "Name", view.name());
+    }
+    var reader =
+        new ExecutionContext(
+            transaction,
+            isBanned ? new Principal(principal.did()) : Principal.ANONYMOUS,
+            limits,
+            false,
+            budget);
+    return new ViewOperator(reader.planningViewsBy(planner), planner.apply(view));
   }
 
   MaterializedViewRows materializedRows(CollectionVersion view) {

@@ -65,8 +65,7 @@ final class Operators {
       case ORDERED_RANGE -> ordered((PlanNode.OrderedRange) node, above);
       case AS_OF -> asOf((PlanNode.AsOf) node);
       case VIEW -> new ViewOperator(executionContext, (PlanNode.View) node);
-      case KEPT_VIEW ->
-          new MaterializedViewOperator(executionContext, (PlanNode.MaterializedView) node);
+      case KEPT_VIEW -> executionContext.open((PlanNode.MaterializedView) node);
       case RELATED -> executionContext.related().open(((PlanNode.Related) node).relation(), above);
       case GROUP_MEMBERS -> rows(above.members().iterator());
       case DEALT -> rows(above.assigned(((PlanNode.GroupSelectionRows) node).slot()).iterator());

@@ -27,7 +27,7 @@ import org.rocksdb.WALRecoveryMode;
  * flushes the store, and the tables alone are consistent.
  */
 final class RocksDbCheckpoint implements StoreCheckpoint {
-  private static final String FOLDER = "checkpoints";
+  static final String FOLDER = "checkpoints";
   private static final Pattern NEEDED = Pattern.compile("CURRENT|MANIFEST-\\d+|\\d+\\.sst");
   private static final long MIB = 1 << 20;
   private static final RocksDbSettings SETTINGS = new RocksDbSettings(8 * MIB, 8 * MIB, 0, null);

@@ -18,7 +18,7 @@ import org.rocksdb.RocksDBException;
  * no write-ahead log, because nothing in it is needed after a crash.
  */
 final class ScratchStore implements KeyValueStore {
-  private static final String FOLDER = "scratch";
+  static final String FOLDER = "scratch";
   private static final long MIB = 1 << 20;
   private static final RocksDbSettings SETTINGS = new RocksDbSettings(8 * MIB, 32 * MIB, 0, null);
 

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -171,8 +172,18 @@ public final class StoreFolder {
     return files(directory).stream().filter(file -> LOG.matcher(name(file)).matches()).toList();
   }
 
+  /**
+   * Returns whether a folder belongs to a checkpoint or a large transaction of the store in a
+   * directory.
+   */
+  public static boolean isTemporary(Path directory, Path folder) {
+    return folder.startsWith(directory.resolve(RocksDbCheckpoint.FOLDER))
+        || folder.startsWith(directory.resolve(ScratchStore.FOLDER));
+  }
+
   /** Deletes the temporary files that a killed process has left in a locked directory. */
   static void deleteTemporaryFiles(Path directory) throws IOException {
+    new StoreReplacement(directory).discard();
     ScratchStore.clear(directory);
     RocksDbCheckpoint.clear(directory);
     Files.deleteIfExists(directory.resolve(RocksDbStore.LOADED_FILE));
@@ -188,6 +199,30 @@ public final class StoreFolder {
    */
   public static void deleteStore(Path directory) throws IOException {
     deleteStoreExcept(directory, "");
+  }
+
+  /** Returns whether the directory has any file of a store. */
+  public static boolean hasFiles(Path directory) {
+    return !ownFiles(directory).isEmpty();
+  }
+
+  /**
+   * Deletes a store like {@link #deleteStore}, unless it has a file from before a time. Returns
+   * whether the directory is without a store. Throws STORAGE_LOCKED if the store is open.
+   */
+  public static boolean deleteStoreCreatedAfter(Path directory, Instant time) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return true;
+    }
+    try (FolderGuard unused = FolderGuard.acquire(directory)) {
+      if (ownFiles(directory).stream()
+          .anyMatch(file -> file.toFile().lastModified() < time.toEpochMilli())) {
+        return false;
+      }
+      deleteStoreExcept(directory, FolderGuard.NAME);
+    }
+    Files.deleteIfExists(directory.resolve(FolderGuard.NAME));
+    return true;
   }
 
   static void deleteStoreExcept(Path directory, String keptName) throws IOException {

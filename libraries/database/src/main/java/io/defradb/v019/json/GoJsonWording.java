@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Formats JSON decoding errors with the wording of Go's {@code encoding/json}, so that API clients
  * get the same messages as from the Go implementation of DefraDB. The names of shapes and integers
- * are Go types with their packages.
+ * are Go types with their packages. A remedy in plain words follows the Go type.
  */
 public final class GoJsonWording implements JsonWording {
   private static final Pattern CHARACTER =
@@ -35,9 +35,20 @@ public final class GoJsonWording implements JsonWording {
    * Returns the message for an outermost value of the wrong type.
    *
    * @param wanted the expected Go type
+   * @param expected the JSON type of that Go type
    */
-  public static String wrongType(JsonNode found, String wanted) {
-    return "json: cannot unmarshal " + kind(found) + " into Go value of type " + wanted;
+  public static String wrongType(JsonNode found, String wanted, JsonType expected) {
+    return "json: cannot unmarshal "
+        + kind(found)
+        + " into Go value of type "
+        + wanted
+        + remedy(expected);
+  }
+
+  private static String remedy(JsonType wanted) {
+    String name =
+        wanted == Simple.TEXT ? "string" : wanted == Simple.FLAG ? "boolean" : wanted.description();
+    return "; give a JSON " + name;
   }
 
   /** Returns Go's name for the type of a JSON value. */
@@ -54,7 +65,8 @@ public final class GoJsonWording implements JsonWording {
         + (isNumberShown ? number(found) : "")
         + (place == null ? " into Go value" : " into Go struct field " + field(place))
         + " of type "
-        + type(wanted);
+        + type(wanted)
+        + remedy(wanted);
   }
 
   /** Returns a number as it was written, after a space, but a large one without a decimal point. */

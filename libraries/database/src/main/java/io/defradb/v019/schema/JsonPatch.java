@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.json.EscapedHalfSurrogates;
+import io.defradb.json.JsonType;
 import io.defradb.v019.json.GoJsonWording;
 import io.defradb.v019.json.JsonErrorExplainer;
 import java.io.IOException;
@@ -57,7 +58,9 @@ final class JsonPatch {
       return new JsonPatch(operations);
     }
     if (!tree.isArray()) {
-      throw wrongType(tree, "jsonpatch.Patch");
+      throw fault(
+          GoJsonWording.wrongType(
+              tree, "jsonpatch.Patch", new JsonType.ListOf(JsonType.Simple.OBJECT)));
     }
     for (JsonNode operation : tree) {
       if (!operation.isNull() && !operation.isObject()) {
@@ -108,7 +111,7 @@ final class JsonPatch {
   }
 
   private static String notText(JsonNode value) {
-    return GoJsonWording.wrongType(value, "string");
+    return GoJsonWording.wrongType(value, "string", JsonType.Simple.TEXT);
   }
 
   /** Returns the operations, which can be changed in place before {@link #apply}. */
@@ -269,7 +272,7 @@ final class JsonPatch {
    * @param wanted the expected Go type
    */
   static DefraException wrongType(JsonNode found, String wanted) {
-    return fault(GoJsonWording.wrongType(found, wanted));
+    return fault(GoJsonWording.wrongType(found, wanted, JsonType.Simple.OBJECT));
   }
 
   static DefraException fault(String text) {

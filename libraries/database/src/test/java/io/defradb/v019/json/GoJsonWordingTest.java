@@ -50,37 +50,61 @@ class GoJsonWordingTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "[]|array into Go value of type http.request",
-        "5|number into Go value of type http.request",
-        "{'Name': 5}|number into Go struct field request.Name of type string",
-        "{'NAME': true}|bool into Go struct field request.Name of type string",
-        "{'isBig': 'x'}|string into Go struct field request.isBig of type bool",
-        "{'Words': 'x'}|string into Go struct field request.Words of type []string",
-        "{'Words': ['a', 5]}|number into Go struct field request.Words of type string",
-        "{'Any': []}|array into Go struct field request.Any of type map[string]interface {}",
+        "[]|array into Go value of type http.request" + "; give a JSON object",
+        "5|number into Go value of type http.request" + "; give a JSON object",
+        "{'Name': 5}|number into Go struct field request.Name of type string"
+            + "; give a JSON string",
+        "{'NAME': true}|bool into Go struct field request.Name of type string"
+            + "; give a JSON string",
+        "{'isBig': 'x'}|string into Go struct field request.isBig of type bool"
+            + "; give a JSON boolean",
+        "{'Words': 'x'}|string into Go struct field request.Words of type []string"
+            + "; give a JSON array",
+        "{'Words': ['a', 5]}|number into Go struct field request.Words of type string"
+            + "; give a JSON string",
+        "{'Any': []}|array into Go struct field request.Any of type map[string]interface {}"
+            + "; give a JSON object",
         "{'Any': {'a': [21e400]}}"
-            + "|number 21e400 into Go struct field request.Any of type float64",
-        "{'Filter': -1e400}|number -1e400 into Go struct field request.Filter of type float64",
-        "{'Data': [5]}|number into Go struct field request.Data of type map[string]interface {}",
-        "{'Size': 256}|number 256 into Go struct field request.Size of type uint8",
-        "{'Size': 1.5}|number 1.5 into Go struct field request.Size of type uint8",
-        "{'Seq': 1.5}|number 1.5 into Go struct field request.Seq of type int64",
+            + "|number 21e400 into Go struct field request.Any of type float64"
+            + "; give a JSON number in the range of a double",
+        "{'Filter': -1e400}|number -1e400 into Go struct field request.Filter of type float64"
+            + "; give a JSON number in the range of a double",
+        "{'Data': [5]}|number into Go struct field request.Data of type map[string]interface {}"
+            + "; give a JSON object",
+        "{'Size': 256}|number 256 into Go struct field request.Size of type uint8"
+            + "; give a JSON integer from 0 to 255",
+        "{'Size': 1.5}|number 1.5 into Go struct field request.Size of type uint8"
+            + "; give a JSON integer from 0 to 255",
+        "{'Seq': 1.5}|number 1.5 into Go struct field request.Seq of type int64"
+            + "; give a JSON integer",
         "{'Seq': 9223372036854775808}"
-            + "|number 9223372036854775808 into Go struct field request.Seq of type int64",
-        "{'Size': '1'}|string into Go struct field request.Size of type uint8",
-        "{'Parts': 5}|number into Go struct field request.Parts of type map[string]json.RawMessage",
-        "{'Named': 5}|number into Go struct field request.Named of type map[string]*model.inner",
+            + "|number 9223372036854775808 into Go struct field request.Seq of type int64"
+            + "; give a JSON integer",
+        "{'Size': '1'}|string into Go struct field request.Size of type uint8"
+            + "; give a JSON integer from 0 to 255",
+        "{'Parts': 5}|number into Go struct field request.Parts of type map[string]json.RawMessage"
+            + "; give a JSON object",
+        "{'Named': 5}|number into Go struct field request.Named of type map[string]*model.inner"
+            + "; give a JSON object",
         "{'Named': {'a': {'Path': 5}}}"
-            + "|number into Go struct field inner.Named.Path of type string",
-        "{'Own': 5}|number into Go struct field request.Own of type []model.Inner",
-        "{'Own': [5]}|number into Go struct field request.Own of type model.inner",
-        "{'Own': [{'Path': 5}]}|number into Go struct field request.Own.Path of type string",
-        "{'Lens': 5}|number into Go struct field request.Lens of type model.Lens",
+            + "|number into Go struct field inner.Named.Path of type string"
+            + "; give a JSON string",
+        "{'Own': 5}|number into Go struct field request.Own of type []model.Inner"
+            + "; give a JSON array",
+        "{'Own': [5]}|number into Go struct field request.Own of type model.inner"
+            + "; give a JSON object",
+        "{'Own': [{'Path': 5}]}|number into Go struct field request.Own.Path of type string"
+            + "; give a JSON string",
+        "{'Lens': 5}|number into Go struct field request.Lens of type model.Lens"
+            + "; give a JSON object",
         "{'Lens': {'Lenses': 5}}"
-            + "|number into Go struct field Lens.Lens.Lenses of type []model.LensModule",
+            + "|number into Go struct field Lens.Lens.Lenses of type []model.LensModule"
+            + "; give a JSON array",
         "{'Lens': {'Lenses': [{'Path': 5}]}}"
-            + "|number into Go struct field LensModule.Lens.Lenses.Path of type string",
-        "{'Maybe': {'Path': 5}}|number into Go struct field request.Maybe.Path of type string",
+            + "|number into Go struct field LensModule.Lens.Lenses.Path of type string"
+            + "; give a JSON string",
+        "{'Maybe': {'Path': 5}}|number into Go struct field request.Maybe.Path of type string"
+            + "; give a JSON string",
       })
   void givenAnotherKind_whenChecked_thenItIsRefusedInTheWordsUsersKnow(String body, String words)
       throws JsonProcessingException {

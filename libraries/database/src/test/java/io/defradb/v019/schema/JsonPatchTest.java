@@ -51,8 +51,10 @@ class JsonPatchTest {
       quoteCharacter = '~',
       value = {
         "zz | invalid state detected: invalid character ^z^ looking for beginning of value",
-        "{} | json: cannot unmarshal object into Go value of type jsonpatch.Patch",
-        "[5] | json: cannot unmarshal number into Go value of type jsonpatch.Operation",
+        "{} | json: cannot unmarshal object into Go value of type jsonpatch.Patch"
+            + "; give a JSON array",
+        "[5] | json: cannot unmarshal number into Go value of type jsonpatch.Operation"
+            + "; give a JSON object",
         "[null] | invalid operation null: unsupported operation",
         "[{'value':{'b':1,'a':'<'},'path':'/a','op':'jump'}] | invalid operation"
             + " {'op':'jump','path':'/a','value':{'b':1,'a':'\\u003c'}}: unsupported operation",
@@ -61,9 +63,11 @@ class JsonPatchTest {
         "[{'op':'move','path':'/x'}] | invalid operation {'op':'move','path':'/x'}: failed to"
             + " decode ^from^: operation, missing from field: missing value",
         "[{'op':'remove','path':5}] | invalid operation {'op':'remove','path':5}: failed to decode"
-            + " ^path^: json: cannot unmarshal number into Go value of type string",
+            + " ^path^: json: cannot unmarshal number into Go value of type string"
+            + "; give a JSON string",
         "[{'op':'add','path':'','value':7}] | json: cannot unmarshal number into Go value of type"
-            + " map[string]*jsonpatch.lazyNode",
+            + " map[string]*jsonpatch.lazyNode"
+            + "; give a JSON object",
         "[{'op':'replace','path':'','value':7}] | replace operation value must be object or array:"
             + " %!w(<nil>)",
         "[{'op':'copy','from':'','path':'/x/y'}] | copy operation does not apply: doc is missing"

@@ -1,5 +1,6 @@
 package io.defradb.fleet.hub;
 
+import io.defradb.db.account.AccountStore;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Invitation;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -307,8 +309,13 @@ public final class Enrolment {
     }
   }
 
-  /** Revokes a member, see {@link #requireRevocable}. */
-  public synchronized void revoke(Member member, boolean keepsCommits) {
+  /**
+   * Revokes a member, see {@link #requireRevocable}.
+   *
+   * @param recordLoss runs in the transaction that stores the revocation
+   */
+  public synchronized void revoke(
+      Member member, boolean keepsCommits, Consumer<AccountStore> recordLoss) {
     requireRevocable(member, keepsCommits);
     FleetState state = records.require();
     Instant time =
@@ -318,7 +325,7 @@ public final class Enrolment {
     // harmless.
     SignedRecord record =
         records.sign(SignedRecord.Kind.REVOCATION, state.charter().fleetId(), revocation.encode());
-    records.merge(RecordBatch.ofRevocation(null, record));
+    records.merge(RecordBatch.ofRevocation(null, record), recordLoss);
     if (state.isHub(member.peer())) {
       rootKey.changeHubs(
           hubs -> hubs.stream().filter(hub -> !hub.peer().equals(member.peer())).toList());

@@ -1,7 +1,6 @@
 package io.defradb.fleet.service;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.ConflictRetry;
 import io.defradb.db.account.AccountStore;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -35,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -297,12 +297,12 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     member.enrolment.requireRevocable(revoked, keepsCommits);
     List<Stranding> strandings = strandings(state).ofRevocation(revoked);
     confirmation.check(strandings);
-    if (strandings.stream().anyMatch(it -> it.documents() > 0)) {
-      ConflictRetry.OWN.commit( // first, so that a crash cannot conceal the loss
-          member.rollout.database(),
-          transaction -> strandings(state).recordLoss(revoked, new AccountStore(transaction)));
-    }
-    member.histories.recordRevocation(() -> member.enrolment.revoke(revoked, keepsCommits));
+    Consumer<AccountStore> recordLoss =
+        strandings.stream().anyMatch(it -> it.documents() > 0)
+            ? strandings(state).lossOf(revoked)
+            : account -> {};
+    member.histories.recordRevocation(
+        () -> member.enrolment.revoke(revoked, keepsCommits, recordLoss));
     return strandings;
   }
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,18 +72,23 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   }
 
   /**
-   * Records as lost what a member's last report has as undelivered. A young backlog counts only for
-   * an offline device: a connected member is delivering it, and a hub's devices send it again.
+   * Returns the write that records as lost what a member's last report has as undelivered. A young
+   * backlog counts only for an offline device: a connected member is delivering it, and a hub's
+   * devices send it again.
    */
-  void recordLoss(Member revoked, AccountStore store) {
+  Consumer<AccountStore> lossOf(Member revoked) {
     MemberReport report = report(revoked.peer()).orElse(null);
     if (report == null) {
-      return;
+      return account -> {};
     }
     boolean hasBacklog =
         Reporter.isStalled(report)
             || (!state.isHub(revoked.peer())
                 && member.membership.presences(state, revoked.peer()).isEmpty());
+    return account -> recordLoss(report, hasBacklog, account);
+  }
+
+  private static void recordLoss(MemberReport report, boolean hasBacklog, AccountStore store) {
     long unnamed = hasBacklog ? report.backlog() : 0;
     MemberAccount account = report.account();
     if (account != null) {

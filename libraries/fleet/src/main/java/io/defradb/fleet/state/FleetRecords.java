@@ -1,6 +1,7 @@
 package io.defradb.fleet.state;
 
 import io.defradb.crypto.Signer;
+import io.defradb.db.account.AccountStore;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Description;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -127,6 +129,11 @@ public final class FleetRecords {
     merge(require().charter().fleetId(), batch);
   }
 
+  /** Merges records, and stores the writes of {@code related} only together with a new record. */
+  public synchronized void merge(RecordBatch batch, Consumer<AccountStore> related) {
+    merge(require().charter().fleetId(), batch, related);
+  }
+
   /**
    * Merges the records of another member. If the disk is full, it throws, but the revocations take
    * effect, and {@link #save} stores them later.
@@ -175,6 +182,10 @@ public final class FleetRecords {
    * batch of another fleet replaces all records.
    */
   public synchronized void merge(Bytes fleetId, RecordBatch batch) {
+    merge(fleetId, batch, account -> {});
+  }
+
+  private void merge(Bytes fleetId, RecordBatch batch, Consumer<AccountStore> related) {
     FleetState before = state().filter(it -> it.charter().fleetId().equals(fleetId)).orElse(null);
     Signed<Charter> charter = newestCharter(before, fleetId, batch.charter());
     FleetState base =
@@ -203,7 +214,7 @@ public final class FleetRecords {
     if (changes.isEmpty()) {
       return;
     }
-    store.write(changes);
+    store.write(changes, related);
     state =
         new FleetState(
             self,

@@ -130,6 +130,17 @@ class StrandingTest {
   }
 
   @Test
+  void givenAKnownBacklog_whenTheRevocationFailsOnAFullDisk_thenNothingCountsAsLost() {
+    joinWithBacklog();
+    hub.disk().fillUpToReserve();
+
+    assertThatThrownBy(() -> hub.fleet().revoke("pump", true, Confirmation.GIVEN))
+        .hasMessageContaining("no space");
+
+    assertThat(hub.replication().account().entries()).isEmpty();
+  }
+
+  @Test
   void givenAKnownBacklog_whenTheRevocationIsConfirmed_thenTheAccountOfTheHubHasItAsLost() {
     SimulatedMember pump = joinWithBacklog();
 

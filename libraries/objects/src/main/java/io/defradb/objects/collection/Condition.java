@@ -1,62 +1,105 @@
 package io.defradb.objects.collection;
 
 import io.defradb.objects.Filter;
-import io.defradb.objects.mapping.ClassMapping;
+import io.defradb.objects.mapping.MappedField;
+import io.defradb.objects.spi.DocumentStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A filter in the two forms in which it can run.
  *
  * @param graphql {@code null} if the database cannot evaluate it with the same result
+ * @param fields the properties that it compares
+ * @param isUnresolved whether it tests a relation, and must be compiled again with a store
  */
-record Condition<T>(Predicate<T> java, @Nullable Map<String, ?> graphql) {
+record Condition<T>(
+    Filter<T> filter,
+    Predicate<Loaded<T>> java,
+    @Nullable Map<String, ?> graphql,
+    List<MappedField> fields,
+    boolean isUnresolved) {
   /**
    * Compiles a filter to conditions that must all hold, so that the database can evaluate some of
    * them.
    */
-  static <T> List<Condition<T>> allOf(ClassMapping<T> mapping, Filter<T> filter) {
+  static <T> List<Condition<T>> allOf(ObjectLoader<T> loader, Filter<T> filter) {
     if (filter instanceof Filter.And<T> and) {
-      List<Condition<T>> all = new ArrayList<>(allOf(mapping, and.left()));
-      all.addAll(allOf(mapping, and.right()));
+      List<Condition<T>> all = new ArrayList<>(allOf(loader, and.left()));
+      all.addAll(allOf(loader, and.right()));
       return all;
     }
-    return List.of(of(mapping, filter));
+    return List.of(of(loader, filter, null));
   }
 
-  private static <T> Condition<T> of(ClassMapping<T> mapping, Filter<T> filter) {
+  /** Returns the condition for the related objects that a store has now. */
+  Condition<T> resolve(ObjectLoader<T> loader, DocumentStore store) {
+    return isUnresolved ? of(loader, filter, store) : this;
+  }
+
+  Condition<T> inJava() {
+    return new Condition<>(filter, java, null, fields, isUnresolved);
+  }
+
+  private static <T> Condition<T> of(
+      ObjectLoader<T> loader, Filter<T> filter, @Nullable DocumentStore store) {
     if (filter instanceof Filter.And<T> and) {
-      return of(mapping, and.left()).join("_and", Predicate::and, of(mapping, and.right()));
+      return of(loader, and.left(), store)
+          .join(filter, "_and", Predicate::and, of(loader, and.right(), store));
     }
     if (filter instanceof Filter.Or<T> or) {
-      return of(mapping, or.left()).join("_or", Predicate::or, of(mapping, or.right()));
+      return of(loader, or.left(), store)
+          .join(filter, "_or", Predicate::or, of(loader, or.right(), store));
     }
     if (filter instanceof Filter.Not<T> not) {
-      Condition<T> inner = of(mapping, not.filter());
+      Condition<T> inner = of(loader, not.filter(), store);
       return new Condition<>(
-          inner.java.negate(), inner.graphql == null ? null : Map.of("_not", inner.graphql));
+          filter,
+          inner.java.negate(),
+          inner.graphql == null ? null : Map.of("_not", inner.graphql),
+          inner.fields,
+          inner.isUnresolved);
+    }
+    Optional<Condition<T>> relational = new RelationCondition<>(loader, filter, store).compile();
+    if (relational.isPresent()) {
+      return relational.get();
     }
     if (filter instanceof Filter.Comparison<T> comparison) {
-      var test =
-          new FieldComparison(
-              mapping.field(comparison.property()), comparison.operator(), comparison.operands());
+      MappedField field = loader.mapping.field(comparison.property());
+      var test = new FieldComparison(field, comparison.operator(), comparison.operands());
       return new Condition<>(
-          object -> test.test(JavaComparison.unwrap(comparison.property().get(object))),
-          test.toGraphql());
+          filter,
+          it -> test.test(JavaComparison.unwrap(comparison.property().get(it.object()))),
+          test.toGraphql(),
+          List.of(field),
+          false);
     }
-    return new Condition<>(((Filter.Matching<T>) filter).predicate()::test, null);
+    return new Condition<>(
+        filter,
+        it -> ((Filter.Matching<T>) filter).predicate().test(it.object()),
+        null,
+        List.of(),
+        false);
   }
 
   private Condition<T> join(
-      String operator, BinaryOperator<Predicate<T>> combination, Condition<T> other) {
+      Filter<T> both,
+      String operator,
+      BinaryOperator<Predicate<Loaded<T>>> combination,
+      Condition<T> other) {
     return new Condition<>(
+        both,
         combination.apply(java, other.java),
         graphql == null || other.graphql == null
             ? null
-            : Map.of(operator, List.of(graphql, other.graphql)));
+            : Map.of(operator, List.of(graphql, other.graphql)),
+        Stream.concat(fields.stream(), other.fields.stream()).toList(),
+        isUnresolved || other.isUnresolved);
   }
 }

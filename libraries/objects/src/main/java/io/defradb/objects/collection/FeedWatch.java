@@ -5,6 +5,7 @@ import io.defradb.objects.Watch;
 import io.defradb.objects.spi.ChangeReader;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -74,6 +75,10 @@ abstract class FeedWatch implements Watch {
     return reader.next();
   }
 
+  final void acknowledge(Map<?, ?> entry) {
+    reader.acknowledge(entry);
+  }
+
   /** Continues at the end of the feed. */
   final void skipEntries() {
     ChangeReader former = reader;
@@ -94,10 +99,12 @@ abstract class FeedWatch implements Watch {
     }
   }
 
-  final <V> void call(Consumer<? super V> listener, V value) {
+  /** Returns whether the listener has taken the value without an exception. */
+  final <V> boolean call(Consumer<? super V> listener, V value) {
     try {
       if (closed.getCount() > 0) {
         listener.accept(value);
+        return true;
       }
     } catch (RuntimeException | AssertionError failure) {
       LOG.atWarn()
@@ -105,6 +112,7 @@ abstract class FeedWatch implements Watch {
           .setCause(failure)
           .log("A listener of a collection failed");
     }
+    return false;
   }
 
   @Override

@@ -94,7 +94,7 @@ final class FieldComparison {
    * Returns the filter, or {@code null} if the database would compare the stored form differently.
    */
   @Nullable Map<String, ?> toGraphql() {
-    if (field.isNested() && !isStringEquality()) {
+    if ((field.isNested() && !isStringEquality()) || (field.kind().isArray() && hasNull)) {
       return null;
     }
     Map<String, ?> unset = Map.of(field.name(), Collections.singletonMap("_eq", null));

@@ -1,6 +1,5 @@
 package io.defradb.objects.collection;
 
-import io.defradb.crdt.Counter;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
@@ -8,33 +7,32 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.objects.Conflict;
 import io.defradb.objects.Property;
+import io.defradb.objects.StaleObjectException;
 import io.defradb.objects.TypedCollection;
 import io.defradb.objects.Watch;
-import io.defradb.objects.mapping.ClassMapping;
 import io.defradb.objects.mapping.MappedField;
+import io.defradb.objects.mapping.MappedRelation;
 import io.defradb.objects.mapping.TypeText;
 import io.defradb.objects.spi.DocumentStore;
 import io.defradb.objects.spi.Row;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes single objects of a collection. */
 final class MappedCollection<T> extends MappedQuery<T> implements TypedCollection<T> {
-  private final List<MappedField> counters;
+  private final ObjectSaver<T> saver;
 
-  MappedCollection(DocumentStore store, ClassMapping<T> mapping) {
-    super(store, mapping, List.of(), List.of(), 0, UNLIMITED);
-    this.counters = mapping.fields().stream().filter(MappedField::isCounter).toList();
+  MappedCollection(DocumentStore store, ObjectLoader<T> loader) {
+    super(store, loader, new QueryPlan<>(List.of(), List.of(), Set.of(), 0, QueryPlan.UNLIMITED));
+    this.saver = new ObjectSaver<>(loader);
   }
 
   @Override
@@ -44,13 +42,22 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
 
   @Override
   public String sdl() {
-    return TypeText.type(mapping);
+    return mapping.withRelated().stream()
+        .map(TypeText::type)
+        .sorted()
+        .collect(Collectors.joining("\n"));
   }
 
   @Override
   @SuppressWarnings("unchecked") // filters check their operands against the field
   public <V extends @Nullable Object> Property<T, V> property(String path) {
-    Property<T, @Nullable Object> getter = mapping.field(path)::valueIn;
+    Property<T, @Nullable Object> getter =
+        mapping.relations().stream()
+                .map(MappedRelation::property)
+                .filter(it -> it.name().equals(path))
+                .findAny()
+                .orElseGet(() -> mapping.field(path))
+            ::valueIn;
     return Property.named(path, (Property<T, V>) getter);
   }
 
@@ -61,96 +68,102 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
 
   @Override
   public List<T> saveAll(Collection<? extends T> objects) {
-    List<T> saved = new ArrayList<>();
-    List<Map<String, Value>> documents = new ArrayList<>();
-    for (T object : objects) {
-      Map<String, Value> values = mapping.encode(object);
-      saved.add(generateId(values) ? mapping.withId(object, values) : object);
-      documents.add(values);
+    return saver.saveAll(store, objects);
+  }
+
+  @Override
+  public T saveIfUnchanged(T read, T changed) {
+    if (read == changed && !mapping.type().isRecord()) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "the object that was read is the changed instance; read it twice, or use update");
     }
-    boolean hasId = !mapping.ids().isEmpty();
-    Function<DocumentStore, List<T>> write =
-        target -> {
-          target.save(name(), documents, hasId);
-          return Collections.unmodifiableList(saved);
-        };
-    if (!hasId || counters.isEmpty()) {
-      return Retries.run(() -> write.apply(store));
-    }
+    Map<String, Value> key = loader.keyIn(mapping.encode(read));
     return Retries.transact(
         store,
-        transaction -> {
-          documents.forEach(values -> requireSameCounters(transaction, values));
-          return write.apply(transaction);
-        });
-  }
-
-  private boolean generateId(Map<String, Value> values) {
-    if (mapping.ids().size() != 1) {
-      return false;
-    }
-    MappedField id = mapping.ids().get(0);
-    return (id.valueClass() == UUID.class || id.valueClass() == String.class)
-        && value(values, id).isNull()
-        && values.replace(id.name(), Value.NULL, Value.text(UUID.randomUUID().toString()));
-  }
-
-  private void requireSameCounters(DocumentStore transaction, Map<String, Value> values) {
-    Map<String, Value> key = new HashMap<>();
-    mapping.ids().forEach(id -> key.put(id.name(), value(values, id)));
-    Map<String, Value> stored =
-        transaction.find(name(), key, mapping.kinds()).map(Row::values).orElse(values);
-    for (MappedField counter : counters) {
-      Value before = value(stored, counter);
-      Value after = value(values, counter);
-      if (!before.equals(after) && !(isNothing(before) && isNothing(after))) {
-        throw new DefraException(
-            ErrorCode.INVALID_VALUE,
-            "save would overwrite the increments of a counter; use update or increment",
-            "Collection",
-            name(),
-            "Field",
-            counter.name());
-      }
-    }
-  }
-
-  private static boolean isNothing(Value amount) {
-    return amount.isNull() || Counter.isZero(amount);
+        transaction ->
+            saver.update(
+                transaction,
+                loader
+                    .find(transaction, key)
+                    .filter(
+                        stored -> new ObjectChange<>(transaction, loader, stored).isStateOf(read))
+                    .orElseThrow(() -> new StaleObjectException(name())),
+                any -> changed));
   }
 
   @Override
   public Optional<T> get(Object id) {
-    return find(store, id, mapping.kinds()).map(mapping::decode);
+    return loader.find(store, loader.key(id)).map(Loaded::object);
   }
 
   @Override
   public T update(Object id, UnaryOperator<T> change) {
     return Retries.transact(
         store,
-        transaction -> {
-          Row row = find(transaction, id, mapping.kinds()).orElseThrow(() -> notFound(id));
-          T object = mapping.decode(row);
-          Map<String, Value> before =
-              mapping.encode(object); // the function may change a bean itself
-          T changed = change.apply(object);
-          Map<String, Value> changes = mapping.encode(changed);
-          changes.entrySet().removeAll(before.entrySet());
-          for (MappedField counter : counters) {
-            changes.computeIfPresent(
-                counter.name(),
-                (name, total) ->
-                    Counter.incrementTo(counter.kind(), value(before, counter), total));
-          }
-          if (!changes.isEmpty()) {
-            transaction.update(name(), row.docId(), changes);
-          }
-          return changed;
-        });
+        transaction ->
+            saver.update(
+                transaction,
+                findMerged(transaction, loader.key(id))
+                    .orElseThrow(() -> notFound(transaction, id)),
+                change));
+  }
+
+  /** Does the resolver's pending work first, so that a change applies to the edits of all sides. */
+  private Optional<Loaded<T>> findMerged(DocumentStore transaction, Map<String, Value> key) {
+    return transaction.isMerging(name())
+        ? loader
+            .docId(transaction, key)
+            .flatMap(new ConflictMerger(transaction, loader)::resolve)
+            .map(row -> loader.load(transaction, row))
+        : loader.find(transaction, key);
   }
 
   @Override
   public void increment(Object id, Property<T, ? extends @Nullable Number> counter, Number amount) {
+    add(
+        counter,
+        amount,
+        (transaction, fields) ->
+            transaction
+                .find(name(), loader.key(id), fields)
+                .orElseThrow(() -> notFound(transaction, id)));
+  }
+
+  @Override
+  public void incrementOrCreate(
+      T initial, Property<T, ? extends @Nullable Number> counter, Number amount) {
+    Map<String, Value> values = mapping.encode(initial);
+    for (MappedField field : mapping.fields()) {
+      Value value = values.getOrDefault(field.name(), Value.NULL);
+      if ((field.isCounter() && !ObjectSaver.isNothing(value))
+          || (field.isId() && value.isNull())
+          || (field.isGenerated() && ObjectSaver.isNothing(value))) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT,
+            "the initial object needs an ID, and counters of 0",
+            "Field",
+            field.name());
+      }
+    }
+    Map<String, Value> key = loader.keyIn(values);
+    add(
+        counter,
+        amount,
+        (transaction, fields) ->
+            transaction
+                .find(name(), key, fields)
+                .orElseGet(
+                    () -> {
+                      saver.saveAll(transaction, List.of(initial));
+                      return transaction.find(name(), key, fields).orElseThrow();
+                    }));
+  }
+
+  private void add(
+      Property<T, ?> counter,
+      Number amount,
+      BiFunction<DocumentStore, Map<String, FieldKind>, Row> find) {
     MappedField field = mapping.field(counter);
     if (!field.isCounter()) {
       throw new DefraException(
@@ -163,10 +176,25 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
     Retries.transact(
         store,
         transaction -> {
-          Row row = find(transaction, id, Map.of()).orElseThrow(() -> notFound(id));
+          Row row = find.apply(transaction, Map.of(field.name(), field.kind()));
+          requireRange(field, row, increment);
           transaction.update(name(), row.docId(), Map.of(field.name(), increment));
           return row;
         });
+  }
+
+  /** Rejects an increment after which the class could not read its object. */
+  private static void requireRange(MappedField counter, Row row, Value increment) {
+    long before = row.values().get(counter.name()) instanceof Value.Int stored ? stored.value() : 0;
+    if (counter.valueClass() == Integer.class
+        && increment instanceof Value.Int amount
+        && (int) (before + amount.value()) != before + amount.value()) {
+      throw new DefraException(
+          ErrorCode.INVALID_VALUE,
+          "the counter would exceed an int; use a long",
+          "Field",
+          counter.name());
+    }
   }
 
   @Override
@@ -174,42 +202,32 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
     return Retries.transact(
         store,
         transaction -> {
-          Optional<Row> row = find(transaction, id, Map.of());
-          row.ifPresent(found -> transaction.delete(name(), found.docId()));
-          return row.isPresent();
+          Optional<String> docId = loader.docId(transaction, loader.key(id));
+          docId.ifPresentOrElse(
+              found -> transaction.delete(name(), found),
+              () -> transaction.requireNotEvicted(name(), loader.key(id)));
+          return docId.isPresent();
         });
   }
 
   @Override
   public Watch onConflict(
       Consumer<? super Conflict<T>> listener, Consumer<? super RuntimeException> onFailure) {
-    return new ConflictWatch<>(store, mapping, listener, onFailure).start();
+    return new ConflictWatch<>(store, loader, false, listener, onFailure).start();
   }
 
-  private Optional<Row> find(DocumentStore source, Object id, Map<String, FieldKind> fields) {
-    List<MappedField> ids = mapping.ids();
-    List<?> parts = id instanceof List<?> composite ? composite : List.of(id);
-    if (ids.isEmpty() || parts.size() != ids.size()) {
-      throw new DefraException(
-          ErrorCode.INVALID_ARGUMENT,
-          ids.isEmpty()
-              ? "the class has no property with @Id"
-              : "an ID needs a list with a value for each @Id",
-          "Collection",
-          name());
-    }
-    Map<String, Value> key = new HashMap<>();
-    for (int i = 0; i < ids.size(); i++) {
-      key.put(ids.get(i).name(), ids.get(i).encode(parts.get(i)));
-    }
-    return source.find(name(), key, fields);
+  @Override
+  public Watch mergeConflicts() {
+    return new ConflictWatch<>(store, loader, true, null, logged -> {}).start();
   }
 
-  private static Value value(Map<String, Value> values, MappedField field) {
-    return values.getOrDefault(field.name(), Value.NULL);
+  @Override
+  public Watch mergeConflicts(Consumer<? super Conflict<T>> onUnresolved) {
+    return new ConflictWatch<>(store, loader, true, onUnresolved, logged -> {}).start();
   }
 
-  private DefraException notFound(Object id) {
+  private DefraException notFound(DocumentStore transaction, Object id) {
+    transaction.requireNotEvicted(name(), loader.key(id));
     return new DefraException(
         ErrorCode.DOCUMENT_NOT_FOUND, "no object has this ID", "Collection", name(), "ID", id);
   }

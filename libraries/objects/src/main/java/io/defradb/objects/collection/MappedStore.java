@@ -6,6 +6,10 @@ import io.defradb.objects.TypedCollection;
 import io.defradb.objects.mapping.ClassMapping;
 import io.defradb.objects.spi.DocumentStore;
 import io.defradb.objects.spi.StoredType;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -21,11 +25,21 @@ public record MappedStore(DocumentStore store) implements ObjectStore {
     return open(type, ClassMapping.of(type, mapper));
   }
 
+  @SuppressWarnings("unchecked") // each loader is under its own class
   private <T> TypedCollection<T> open(Class<T> objectClass, ClassMapping<T> mapping) {
-    var setup = new TypeSetup(mapping);
-    StoredType type = setup.ensure(store);
+    List<ClassMapping<?>> mappings = mapping.withRelated();
+    var setup = new TypeSetup(mappings);
+    List<StoredType> types = setup.ensure(store);
     store.joined().ifPresent(scope -> scope.keepType(objectClass, () -> setup.ensure(store)));
-    return new MappedCollection<>(store, mapping.withDecimals(type.decimals()));
+    Map<Class<?>, ObjectLoader<?>> loaders = new HashMap<>();
+    for (int i = 0; i < mappings.size(); i++) {
+      loaders.put(
+          mappings.get(i).type(),
+          new ObjectLoader<>(
+              store, mappings.get(i).withDecimals(types.get(i).decimals()), loaders));
+    }
+    return new MappedCollection<>(
+        store, (ObjectLoader<T>) Objects.requireNonNull(loaders.get(objectClass)));
   }
 
   @Override

@@ -1,8 +1,12 @@
 package io.defradb.objects.collection;
 
+import io.defradb.error.DefraException;
 import io.defradb.objects.spi.Row;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -17,10 +21,10 @@ final class QueryWatch<T> extends FeedWatch {
   private final Consumer<? super List<T>> listener;
 
   /** The first results, until they are delivered. */
-  private @Nullable List<MappedQuery.Result<T>> initial;
+  private @Nullable List<Loaded<T>> initial;
 
   /** The delivered results; {@code null} after a failure. */
-  private @Nullable List<Row> delivered;
+  private @Nullable List<List<Row>> delivered;
 
   /**
    * When the query runs without a change, because retention removes and returns documents without
@@ -28,16 +32,24 @@ final class QueryWatch<T> extends FeedWatch {
    */
   private long recheckNanos;
 
+  private final List<DefraException> unreadable = new ArrayList<>();
+
+  /** The DocIDs of the documents that the last run has omitted. */
+  private Set<String> reported = Set.of();
+
   /** Runs the query once, so that the caller gets its errors. */
   QueryWatch(
       MappedQuery<T> query,
       Consumer<? super List<T>> listener,
       Consumer<? super RuntimeException> onFailure) {
-    super(query.mapping.name(), () -> query.store.changes(query.mapping.name(), false), onFailure);
+    super(
+        query.mapping.name(),
+        () -> query.store.changes(query.loader.relations.collections(), false),
+        onFailure);
     this.query = query;
     this.listener = listener;
     try {
-      List<MappedQuery.Result<T>> results = query.results();
+      List<Loaded<T>> results = query.results(unreadable::add);
       // Listeners get only committed objects.
       this.initial = query.store.joined().isPresent() ? null : results;
     } catch (RuntimeException failure) {
@@ -48,25 +60,38 @@ final class QueryWatch<T> extends FeedWatch {
 
   @Override
   void step() throws InterruptedException {
-    List<Row> former = delivered;
+    List<List<Row>> former = delivered;
     delivered = null;
     if (former != null && nextEntries().isEmpty() && System.nanoTime() - recheckNanos < 0) {
       delivered = former;
       return;
     }
     long start = System.nanoTime();
-    List<MappedQuery.Result<T>> results = initial;
+    List<Loaded<T>> results = initial;
     initial = null;
     if (results == null) {
       skipEntries();
-      results = query.results();
+      results = query.results(unreadable::add);
     }
     Duration time = Duration.ofNanos(System.nanoTime() - start);
     recheckNanos = start + Math.max(RECHECK_PAUSE_MIN.toNanos(), RECHECK_FACTOR * time.toNanos());
-    delivered = results.stream().map(MappedQuery.Result::row).toList();
+    delivered = results.stream().map(Loaded::sources).toList();
+    reportUnreadable();
     if (!delivered.equals(former)) {
-      call(listener, results.stream().map(MappedQuery.Result::object).toList());
+      call(listener, results.stream().map(Loaded::object).toList());
     }
     pause(time); // leaves half of the time to writers
+  }
+
+  private void reportUnreadable() {
+    Set<String> omitted = new HashSet<>();
+    for (DefraException failure : unreadable) {
+      String docId = String.valueOf(failure.context().get("DocID"));
+      if (omitted.add(docId) && !reported.contains(docId)) {
+        report(failure);
+      }
+    }
+    unreadable.clear();
+    reported = omitted;
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.objects.mapping;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -13,8 +14,11 @@ import com.fasterxml.jackson.databind.ser.PropertyWriter;
 import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.defradb.objects.CollectionName;
+import io.defradb.objects.Counter;
 import io.defradb.objects.Id;
+import io.defradb.objects.Indexed;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -68,6 +72,12 @@ final class ClassReader {
       throw rejection(type, String.valueOf(invalid.getMessage()));
     }
     requireStoredId(type, mapper, fields);
+    warnOfLooseAnnotations(type, mapper);
+    require(
+        fields.stream().noneMatch(MappedField::isGenerated)
+            || fields.stream().filter(MappedField::isId).count() == 1,
+        type,
+        "a composite ID cannot have a @GeneratedId");
     return List.copyOf(fields);
   }
 
@@ -89,8 +99,30 @@ final class ClassReader {
     }
   }
 
+  private static void warnOfLooseAnnotations(Class<?> type, ObjectMapper mapper) {
+    BeanDescription bean = mapper.getSerializationConfig().introspect(mapper.constructType(type));
+    for (AnnotatedMember field : bean.getClassInfo().fields()) {
+      if ((field.hasAnnotation(Counter.class) || field.hasAnnotation(Indexed.class))
+          && bean.findProperties().stream()
+              .noneMatch(it -> it.getInternalName().equals(field.getName()))) {
+        Loggers.get("objects")
+            .atWarn()
+            .addKeyValue("Field", field.getFullName())
+            .log(
+                "@Counter or @Indexed has no effect, because no getter has this name. Move it to the getter");
+      }
+    }
+  }
+
   private static MappedField checked(Class<?> type, MappedField field) {
     String name = field.name();
+    if (field.isId() && field.isReinterpreted()) {
+      Loggers.get("objects")
+          .atWarn()
+          .addKeyValue("Class", type.getName())
+          .log(
+              "An ID does not find the objects with a former name of its enum constant. Keep that name with @JsonProperty");
+    }
     require(
         NAME.matcher(name).matches() && !name.equals(TypeText.GENERATION),
         type,
@@ -99,6 +131,20 @@ final class ClassReader {
         !field.isCounter() || NUMBERS.contains(field.kind()),
         type,
         "the counter " + name + " must be an int, a long, a float or a double");
+    require(
+        !field.isGenerated() || (field.isId() && field.valueClass() == Long.class),
+        type,
+        "the @GeneratedId " + name + " must be an @Id of the type long or Long");
+    require(
+        !MappedRelation.isRelation(field.valueClass())
+            || (!field.isId()
+                && !field.isOptional()
+                && field.annotation(JsonAlias.class) == null
+                && field.typeArgument() != Object.class),
+        type,
+        "the relation "
+            + name
+            + " needs a class as its type argument, and cannot be Optional, an @Id or have a @JsonAlias");
     return field;
   }
 
@@ -126,7 +172,7 @@ final class ClassReader {
     return bean.findDefaultConstructor() != null && bean.findPOJOBuilder() == null;
   }
 
-  private static void require(boolean condition, Class<?> type, String reason) {
+  static void require(boolean condition, Class<?> type, String reason) {
     if (!condition) {
       throw rejection(type, reason);
     }

@@ -1,8 +1,11 @@
 package io.defradb.objects.mapping;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
@@ -16,9 +19,11 @@ import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
 import io.defradb.objects.Counter;
+import io.defradb.objects.GeneratedId;
 import io.defradb.objects.Id;
 import io.defradb.objects.Indexed;
 import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A property of a class, and the field that stores it. Thread-safe. */
@@ -157,10 +163,62 @@ public final class MappedField {
         || method.equalsIgnoreCase("is" + member);
   }
 
+  /** Returns whether the ID is a number that is generated on request. */
+  public boolean isGenerated() {
+    return property.getAnnotation(GeneratedId.class) != null;
+  }
+
+  <A extends Annotation> @Nullable A annotation(Class<A> annotation) {
+    return property.getAnnotation(annotation);
+  }
+
+  Class<?> typeArgument() {
+    return type.containedTypeOrUnknown(0).getRawClass();
+  }
+
+  boolean isOptional() {
+    return property.getType().isReferenceType();
+  }
+
   /**
-   * Writes the field for Jackson to read. If Jackson omits some values, an unset field is omitted,
-   * too.
+   * Returns whether objects can have a value that is stored otherwise: a default or a former name
+   * in a nested object, or an enum constant that stands for others.
    */
+  public boolean isReinterpreted() {
+    Class<?> values = type.isContainerType() ? elementClass() : valueClass();
+    return (values.isEnum()
+            && Stream.of(values.getFields())
+                .anyMatch(
+                    it ->
+                        it.isAnnotationPresent(JsonAlias.class)
+                            || it.isAnnotationPresent(JsonEnumDefaultValue.class)))
+        || (outer != null
+            && (!outer.valueClass().isRecord()
+                || property.getAnnotation(JsonAlias.class) != null
+                || outer.isReinterpreted()));
+  }
+
+  /** Returns the property of the collection's own class that contains this property, or is it. */
+  public MappedField outermost() {
+    return outer == null ? this : outer.outermost();
+  }
+
+  /** Returns whether a stored null must be passed to Jackson although the class has no default. */
+  boolean needsNull() {
+    return isOptional() || property.isRequired() || type.hasRawClass(JsonNode.class);
+  }
+
+  /** Converts a stored part of an ID; null if it does not fit. */
+  public @Nullable Object decode(Value value) {
+    try (var tokens = new TokenBuffer(mapper, false)) {
+      Tokens.write(tokens, kind, value);
+      return mapper.readValue(tokens.asParser(), type);
+    } catch (IOException unfit) {
+      return null;
+    }
+  }
+
+  /** Writes the field for Jackson to read. If Jackson omits nulls, a null is omitted here, too. */
   void write(JsonGenerator tokens, Value value) throws IOException {
     if (value.isNull() && property.willSuppressNulls()) {
       return;

@@ -27,6 +27,7 @@ public final class TypeText {
         + key(mapping)
         + " { "
         + fields(mapping.fields())
+        + links(mapping, mapping.links())
         + " "
         + own
         + " }";
@@ -34,10 +35,36 @@ public final class TypeText {
 
   /** Returns an extension by some fields, which also declares the key. */
   public static String extension(ClassMapping<?> mapping, List<MappedField> added) {
+    return extension(mapping, added, List.of());
+  }
+
+  /** Returns an extension by fields and links. */
+  public static String extension(
+      ClassMapping<?> mapping, List<MappedField> added, List<MappedRelation> links) {
+    String body = fields(added) + links(mapping, links);
     return "extend type "
         + mapping.name()
         + key(mapping)
-        + (added.isEmpty() ? "" : " { " + fields(added) + " }");
+        + (body.isEmpty() ? "" : " { " + body + " }");
+  }
+
+  /**
+   * Each link has a name of its own, so that it is not taken for the other side of another link.
+   */
+  private static String links(ClassMapping<?> mapping, List<MappedRelation> links) {
+    return links.stream()
+        .map(
+            link -> {
+              Indexed index = link.property().index();
+              return " %1$s: %2$s @relation(name: \"%3$s_%1$s\") @index(unique: %4$s)"
+                  .formatted(
+                      link.name(),
+                      ClassReader.name(link.target()),
+                      mapping.name(),
+                      index != null && index.unique());
+            })
+        .sorted()
+        .collect(Collectors.joining());
   }
 
   private static String key(ClassMapping<?> mapping) {

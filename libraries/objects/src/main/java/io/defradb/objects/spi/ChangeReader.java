@@ -1,6 +1,7 @@
 package io.defradb.objects.spi;
 
 import java.util.List;
+import java.util.Map;
 
 /** Reads the change feed for one thread. Another thread may close it. */
 public interface ChangeReader extends AutoCloseable {
@@ -11,6 +12,9 @@ public interface ChangeReader extends AutoCloseable {
    * @throws IllegalStateException if the database is closed
    */
   List<?> next() throws InterruptedException;
+
+  /** Records that the application has seen or resolved the conflicts of an entry. */
+  default void acknowledge(Map<?, ?> entry) {}
 
   /** Returns whether the reader or its database is closed. */
   boolean isClosed();

@@ -26,7 +26,20 @@ public interface DocumentStore {
   Optional<Row> find(String collection, Map<String, Value> key, Map<String, FieldKind> fields);
 
   /**
+   * Throws DOCUMENT_EVICTED if the store knows that it lacks a key only because of retention. Call
+   * it in a transaction that has not found the key.
+   */
+  default void requireNotEvicted(String collection, Map<String, Value> key) {}
+
+  /** Returns the result of {@link #find} for each key. */
+  default List<Optional<Row>> findAll(
+      String collection, List<Map<String, Value>> keys, Map<String, FieldKind> fields) {
+    return keys.stream().map(key -> find(collection, key, fields)).toList();
+  }
+
+  /**
    * Stores all documents or none. With {@code isUpsert}, a document whose key exists is updated.
+   * Transactions that save after {@link TransactionScope#noteQuery} conflict with each other.
    */
   void save(String collection, List<Map<String, Value>> documents, boolean isUpsert);
 
@@ -41,6 +54,11 @@ public interface DocumentStore {
    */
   <R extends @Nullable Object> R transact(Function<DocumentStore, R> work);
 
+  /** Returns the transaction in which this thread's calls to the store run. */
+  default Optional<TransactionScope> scope() {
+    return joined();
+  }
+
   /**
    * Returns the transaction that this thread's calls join; empty if there is none, or if this store
    * is a transaction itself.
@@ -50,11 +68,21 @@ public interface DocumentStore {
   }
 
   /**
-   * Opens the change feed of a collection at its end.
+   * Opens the change feed of a collection at its end. Commas separate several names.
    *
    * @param isOfConflicts whether to read folded remote changes with {@code after} and {@code
    *     conflicts}, instead of all entries without values
    * @throws IllegalStateException in a transaction, or if the database is closed
    */
   ChangeReader changes(String collection, boolean isOfConflicts);
+
+  /** Opens the conflicts of a collection like {@link #changes}, for a reader that resolves them. */
+  default ChangeReader conflictsToMerge(String collection) {
+    return changes(collection, true);
+  }
+
+  /** Returns whether a reader from {@link #conflictsToMerge} is open. */
+  default boolean isMerging(String collection) {
+    return false;
+  }
 }

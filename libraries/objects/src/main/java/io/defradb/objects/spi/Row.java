@@ -3,6 +3,7 @@ package io.defradb.objects.spi;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,13 @@ public record Row(String docId, Map<String, Value> values) {
         (name, kind) ->
             values.put(name, ValueConverter.ROUNDING.field(name, kind.asStored(), json.get(name))));
     return new Row(String.valueOf(json.get("_docID")), values);
+  }
+
+  /** Returns a copy with other values in some fields. */
+  public Row with(Map<String, Value> changes) {
+    Map<String, Value> all = new HashMap<>(values);
+    all.putAll(changes);
+    return new Row(docId, all);
   }
 
   /**
@@ -37,5 +45,14 @@ public record Row(String docId, Map<String, Value> values) {
         (List<?>)
             Objects.requireNonNull(store.query(request, Map.of("filter", filter)).get(collection));
     return rows.stream().map(row -> of((Map<?, ?>) row, fields)).toList();
+  }
+
+  /** Returns the GraphQL filter that selects a key. */
+  public static Map<String, ?> filterOf(Map<String, Value> key) {
+    Map<String, Object> filter = new HashMap<>();
+    key.forEach(
+        (name, value) ->
+            filter.put(name, Collections.singletonMap("_eq", ValueConverter.input(value))));
+    return filter;
   }
 }

@@ -3,6 +3,7 @@ package io.defradb.objects.spi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -15,11 +16,21 @@ import org.jspecify.annotations.Nullable;
 public final class TransactionScope {
   private final AtomicLong writes = new AtomicLong();
   private final Map<Class<?>, Runnable> typeSetups = new ConcurrentHashMap<>();
+  private final Set<String> queried = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Throwable nestedFailure;
 
   /** Records that a request has changed data in the transaction. */
   public void noteWrite() {
     writes.incrementAndGet();
+  }
+
+  /** Records a query, on whose result a later save in its collection may depend. */
+  public void noteQuery(String collection) {
+    queried.add(collection);
+  }
+
+  public boolean hasQueried(String collection) {
+    return queried.contains(collection);
   }
 
   /** Runs work that must be committed completely or not at all. */

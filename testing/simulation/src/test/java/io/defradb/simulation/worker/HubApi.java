@@ -105,7 +105,8 @@ final class HubApi implements QuerySupervisor {
               : Optional.empty();
     }
     var received =
-        new HttpCall.Request(request.method(), path, query, header -> null, body(request), true);
+        new HttpCall.Request(
+            request.method(), path, query, header -> null, body(request), true, true);
     try {
       return endpoint.handle(
           new HttpCall(received, Map.of("name", name), CALLER, true, api, null, this));

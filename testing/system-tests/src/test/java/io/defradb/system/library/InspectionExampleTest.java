@@ -96,6 +96,40 @@ class InspectionExampleTest {
     }
   }
 
+  @Test
+  void givenARunningVersionOne_whenVersionTwoAddsARelation_thenBothKeepEachOthersChanges()
+      throws Exception {
+    hubAddress = "/ip4/127.0.0.1/tcp/" + FreePorts.next();
+    DefraClient hub = client(startHub());
+    hub.addSchema(Files.readString(Newcomer.CHECKOUT.resolve(EXAMPLE + "/schema.graphql")));
+    Program older = start("plain", "older");
+    send(older, "add bridge 12.50", "sync");
+
+    hub.call(
+        "POST",
+        "/schema?extend=true",
+        Files.readAllBytes(Newcomer.CHECKOUT.resolve(EXAMPLE + "/schema-v2.graphql")));
+    Program newer =
+        Program.java(
+            workspace.project("plain").folder(),
+            "-cp",
+            "target/classes:target/dependency/*",
+            "InspectionsV2",
+            "newer",
+            hubAddress);
+    running.add(newer);
+    send(newer, "sync", "assign bridge north", "note bridge rust", "sync");
+    String digest = send(older, "sync", "set bridge FAILED", "sync");
+
+    assertThat(send(newer, "sync")).isEqualTo(digest);
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () ->
+                assertThat(newer.output())
+                    .contains("status=FAILED, inspector=ToOne[north], notes=[rust]"));
+  }
+
   private DefraNode startHub() {
     DefraNode hub =
         DefraNode.builder().directory(hubDirectory, "secret").listenForPeers(hubAddress).start();

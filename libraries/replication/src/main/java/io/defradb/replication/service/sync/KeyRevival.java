@@ -4,14 +4,17 @@ import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
+import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.identity.Generations;
+import io.defradb.db.identity.InitialCounters;
+import io.defradb.db.identity.KeyFinder;
+import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
@@ -23,6 +26,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * Saves the objects that the application has created under a key whose earlier document another
@@ -87,14 +92,64 @@ final class KeyRevival {
       }
       for (StoredDocument saved :
           transaction.documents(Principal.NODE).asOf(collection, head, false, bytes -> {})) {
-        transaction
-            .writer(Principal.NODE)
-            .create(collection, values(collection, saved), EncryptionChoice.NONE);
+        createAgain(transaction, collection, head, saved);
         new AccountStore(transaction).resolve(Reason.DELETED_ID, collection.name(), List.of(docId));
         transaction.commit();
         return true;
       }
       return false;
+    }
+  }
+
+  /**
+   * Increments stay increments, so that they count on every device, and written nulls are written
+   * again.
+   */
+  private static void createAgain(
+      Transaction transaction, CollectionVersion collection, Cid head, StoredDocument saved) {
+    Map<String, Value> values = values(collection, saved);
+    Map<String, Value> increments = InitialCounters.among(collection, values);
+    Map<String, Value> nulls = new TreeMap<>();
+    CommitReader commits = transaction.commits();
+    for (LogEntry entry = commits.entry(head).orElse(null);
+        entry != null && !entry.heads().isEmpty();
+        entry = commits.entry(entry.heads().get(0)).orElse(null)) {
+      entry.fields().stream()
+          .filter(name -> collection.indexOf(name) >= 0 && !values.containsKey(name))
+          .forEach(name -> nulls.put(name, Value.NULL));
+      if (entry.height() == 2) {
+        transaction
+            .documents(Principal.NODE)
+            .asOf(collection, Objects.requireNonNull(entry.cid()), false, bytes -> {})
+            .forEach(
+                first ->
+                    increments
+                        .keySet()
+                        .removeAll(
+                            InitialCounters.among(collection, values(collection, first)).keySet()));
+      }
+    }
+    increments.keySet().forEach(name -> values.put(name, Value.NULL));
+    StoredDocument live =
+        new KeyFinder(transaction.documents(Principal.NODE), transaction.local())
+            .find(collection, DeclaredKey.require(collection, values))
+            .live();
+    if (live != null
+        && !increments.isEmpty()
+        && InitialCounters.among(collection, values).isEmpty()
+        && values.keySet().stream()
+            .allMatch(
+                name ->
+                    collection.field(name).orElseThrow().crdt().isCounter()
+                        || live.value(collection.indexOf(name)).equals(values.get(name)))) {
+      transaction
+          .writer(Principal.NODE)
+          .update(collection, live.docId(), increments); // another device was first
+      return;
+    }
+    DocId docId = transaction.writer(Principal.NODE).createCounting(collection, values, increments);
+    if (!nulls.isEmpty()) {
+      transaction.writer(Principal.NODE).update(collection, docId, nulls);
     }
   }
 

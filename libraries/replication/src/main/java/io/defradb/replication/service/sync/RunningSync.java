@@ -91,6 +91,17 @@ public final class RunningSync implements Sync {
     return convert(hidden);
   }
 
+  @Override
+  public void acknowledgeConflicts(String collection) {
+    requireOpen();
+    driver.whileOpen(
+        () -> {
+          new ConflictWarnings(services.links().database()).acknowledge(collection);
+          return collection;
+        });
+    changes.raise();
+  }
+
   private static List<UndeliveredWrites> convert(List<AccountEntry> entries) {
     return entries.stream().map(RunningSync::convert).toList();
   }

@@ -95,6 +95,9 @@ final class StatusListeners {
       if (status.state() == SyncStatus.State.SYNCING
           || (status.pending() > 0 && !status.peers().isEmpty())) {
         interval = status.problems().isEmpty() ? PUSHING_INTERVAL : PAUSE_MAX;
+      } else if (status.warnings().stream()
+          .anyMatch(it -> it.cause().equals(ConflictWarnings.CAUSE))) {
+        interval = PAUSE_MAX;
       }
       deliver(status);
     } catch (DefraException failure) {

@@ -163,6 +163,8 @@ public abstract class SyncDriver implements AutoCloseable {
                     entry.text()));
       }
     }
+    warnings.addAll(
+        new ConflictWarnings(services.database()).read(services.host().id().toString()));
     return new SyncStatus(
         state(!peers.isEmpty(), problems, isCaughtUp && pending == 0),
         (int) Math.min(pending, SyncStatus.PENDING_MAX),

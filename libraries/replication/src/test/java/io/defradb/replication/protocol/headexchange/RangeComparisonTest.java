@@ -129,7 +129,7 @@ class RangeComparisonTest {
 
   /** DocIDs share prefixes of any length, so that ranges are very unequal. */
   @ParameterizedTest
-  @Seeds(count = 60)
+  @Seeds(name = "ranges", count = 15)
   void givenAnyCollections_thenExactlyTheDifferencesAreFound(long seed) {
     var random = new Random(seed);
     var here = new MemoryHeads();

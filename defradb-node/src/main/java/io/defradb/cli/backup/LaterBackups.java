@@ -1,0 +1,174 @@
+package io.defradb.cli.backup;
+
+import io.defradb.backup.BackupManifest;
+import io.defradb.backup.BackupRepository;
+import io.defradb.backup.BackupRepository.Backup;
+import io.defradb.cli.command.Call;
+import io.defradb.cli.config.Settings;
+import io.defradb.cli.start.StartCommand;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.file.FileTrees;
+import io.defradb.identity.Keyring;
+import io.defradb.multiformats.Bytes;
+import io.defradb.node.RestoredStore;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backups of a store that are newer than the restored backup. They know later revocations,
+ * erasures and settings.
+ */
+final class LaterBackups {
+  private final Call call;
+  private final BackupRepository repository;
+  private final Backup restored;
+  private final RestoreReport report;
+  private final List<Backup> newestFirst = new ArrayList<>();
+
+  LaterBackups(Call call, BackupRepository repository, Backup restored, RestoreReport report)
+      throws IOException {
+    this.call = call;
+    this.repository = repository;
+    this.restored = restored;
+    this.report = report;
+    for (int number : repository.names().tailMap(restored.number(), false).descendingKeySet()) {
+      try {
+        Backup backup = repository.get(number);
+        if (backup.manifest().isOfSameStore(restored.manifest())) {
+          newestFirst.add(backup);
+        }
+      } catch (DefraException damage) {
+        noteUnread(number, damage);
+      }
+    }
+  }
+
+  /** Returns the manifest of the newest backup, which may be the restored backup. */
+  BackupManifest newest() {
+    return (newestFirst.isEmpty() ? restored : newestFirst.get(0)).manifest();
+  }
+
+  /**
+   * Applies the revocations and erasures of the newest readable backup, and returns that backup.
+   *
+   * @param key opens the restored backup; {@code null} = it is not encrypted
+   * @param parent gets a temporary folder
+   */
+  Backup restrict(RestoredStore store, @Nullable Bytes key, Path parent) throws IOException {
+    for (Backup backup : abandoned()) {
+      apply(
+          backup,
+          key,
+          parent,
+          other -> {
+            other
+                .owner()
+                .filter(it -> !it.equals(store.owner().orElse(null)))
+                .ifPresent(
+                    it ->
+                        report.addWarning(
+                            "backup "
+                                + backup.number()
+                                + " has another owner, "
+                                + it
+                                + ". If the node has lost that change, replace the owner again"));
+            return store.restrictToAbandoned(other);
+          });
+    }
+    for (Backup backup : newestFirst) {
+      if (apply(backup, key, parent, store::restrictTo)) {
+        return backup;
+      }
+    }
+    return restored;
+  }
+
+  /**
+   * Returns the last backup of each feed that the node has left by going back. The node has missed
+   * their revocations if it came from an archive, a copy or another target.
+   */
+  private Collection<Backup> abandoned() throws IOException {
+    Map<String, Backup> byFeed = new LinkedHashMap<>();
+    for (int number : repository.names().keySet()) {
+      if (newest().abandoned().contains(number)) {
+        try {
+          Backup backup = repository.get(number);
+          // A copy that was put back keeps its feed, but abandons further backups.
+          byFeed.put(backup.manifest().feedId() + backup.manifest().abandoned(), backup);
+        } catch (DefraException damage) {
+          noteUnread(number, damage);
+        }
+      }
+    }
+    byFeed.values().remove(restored);
+    return byFeed.values();
+  }
+
+  /** Returns false if the backup cannot be read. */
+  private boolean apply(
+      Backup backup,
+      @Nullable Bytes key,
+      Path parent,
+      Function<RestoredStore, List<String>> restriction)
+      throws IOException {
+    Path folder = Files.createTempDirectory(Files.createDirectories(parent), "defradb-");
+    try (RestoredStore other = open(backup, key, folder)) {
+      if (other != null) {
+        restriction.apply(other).forEach(report::addDifference);
+      }
+      return other != null;
+    } finally {
+      FileTrees.delete(folder);
+    }
+  }
+
+  /** Returns whether the store's key was rotated between the restored backup and the newest. */
+  boolean isKeyRotated() {
+    return !hasSameKey(newest());
+  }
+
+  private boolean hasSameKey(BackupManifest other) {
+    String name = Keyring.ENCRYPTION_KEY;
+    return Objects.equals(
+        other.keys().fingerprints().get(name), restored.manifest().keys().fingerprints().get(name));
+  }
+
+  /** Returns {@code null} if the backup is damaged, or its key is missing. */
+  private @Nullable RestoredStore open(Backup backup, @Nullable Bytes key, Path folder)
+      throws IOException {
+    BackupManifest manifest = backup.manifest();
+    try {
+      Bytes ownKey =
+          hasSameKey(manifest)
+              ? key
+              : new LocalKeys(Settings.of(call), repository, manifest).encryption();
+      repository.extract(
+          manifest, folder, new Transfer(call, "of backup " + backup.number() + " read", 0));
+      return new RestoredStore(folder, manifest, ownKey, StartCommand.natives());
+    } catch (DefraException unreadable) {
+      if (unreadable.code() == ErrorCode.STORAGE_FULL) {
+        throw unreadable;
+      }
+      noteUnread(backup.number(), unreadable);
+      return null;
+    }
+  }
+
+  private void noteUnread(int number, DefraException cause) {
+    report.addWarning(
+        "backup "
+            + number
+            + " cannot be read, so its revocations and erasures are not applied: "
+            + cause.getMessage());
+  }
+}

@@ -1,0 +1,106 @@
+package io.defradb.cli.config;
+
+import io.defradb.graphql.validation.Suggestions;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the variables and the keys of {@code config.yaml} that have no effect, but were meant as
+ * settings that concern security.
+ */
+final class MisspelledSettings {
+  private static final Pattern VARIABLE = Pattern.compile("(?i)DEFRA(?:DB)?_(.+)");
+
+  /**
+   * Matches keys that concern security, whatever setting they were meant as. A section is a key if
+   * it has a text instead of settings.
+   */
+  private static final Pattern TELLING =
+      Pattern.compile("^api$|^keyring|acp|auth(?!or)|audit|tls|ssl|oidc|encrypt|login");
+
+  private static final int LETTERS_PER_TYPO = 6;
+
+  private MisspelledSettings() {}
+
+  /** Describes each mistake, with the setting that was probably meant. */
+  static List<String> find(Collection<String> variables, Collection<String> keys) {
+    Set<String> known =
+        Arrays.stream(Setting.values())
+            .flatMap(it -> Stream.of(it.key(), it.variable()))
+            .collect(Collectors.toSet());
+    List<String> unknown = UnknownSettings.find(variables, keys);
+    List<String> mistakes = new ArrayList<>();
+    for (String variable : new TreeSet<>(variables)) {
+      Matcher name = VARIABLE.matcher(variable);
+      if (name.matches() && (unknown.contains(variable) || !variable.startsWith("DEFRA_"))) {
+        nearest(name.group(1))
+            .filter(it -> !variables.contains(it.variable()))
+            .ifPresent(
+                it ->
+                    mistakes.add(
+                        variable + " is not a setting: did you mean " + it.variable() + "?"));
+      }
+    }
+    for (String key : keys) {
+      if (known.contains(key) || key.equals("tls")) {
+        continue;
+      }
+      // A section without settings may hold values that the right section repeats.
+      Optional<Setting> meant =
+          nearest(key).filter(it -> unknown.contains(key) || !keys.contains(it.key()));
+      if (meant.isPresent() || (unknown.contains(key) && TELLING.matcher(key).find())) {
+        mistakes.add(
+            key
+                + " in config.yaml is not a setting"
+                + meant.map(it -> ": did you mean " + it.key() + "?").orElse(""));
+      }
+    }
+    return mistakes;
+  }
+
+  /** Returns the setting whose key or flag resembles a name, with or without its section. */
+  private static Optional<Setting> nearest(String name) {
+    return Stream.concat(
+            SecuritySettings.ALL.stream(),
+            Stream.of(Setting.NO_ENCRYPTION, Setting.KEYRING_BACKEND, Setting.KEYRING_SECRET))
+        .filter(it -> typos(name, it) < Integer.MAX_VALUE)
+        .min(Comparator.comparingInt(it -> typos(name, it)));
+  }
+
+  /**
+   * Returns the fewest typos between the spellings of both; the greatest integer if they are too
+   * many.
+   */
+  private static int typos(String name, Setting setting) {
+    int fewest = Integer.MAX_VALUE;
+    for (String given : List.of(name, name.replaceFirst("(?i)^([^.]*\\.|api_)", ""))) {
+      for (String right :
+          List.of(
+              setting.key(),
+              setting.key().replaceFirst("^api\\.", ""),
+              Objects.requireNonNullElse(setting.flag(), setting.key()))) {
+        int typos = Suggestions.distance(letters(given), letters(right));
+        if (typos <= letters(right).length() / LETTERS_PER_TYPO) {
+          fewest = Math.min(fewest, typos);
+        }
+      }
+    }
+    return fewest;
+  }
+
+  private static String letters(String name) {
+    return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+  }
+}

@@ -1,0 +1,96 @@
+package io.defradb.cli.config;
+
+import io.defradb.text.Quantities;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Lists the settings that decide who can use a node, and what is recorded. */
+final class SecuritySettings {
+  /** The settings whose default leaves a node more open than any other value. */
+  static final List<Setting> PROTECTIONS =
+      List.of(
+          Setting.REQUIRE_AUTH,
+          Setting.AUDIT_LOG,
+          Setting.AUDIT_LEVEL,
+          Setting.TOKEN_LIFETIME,
+          Setting.TOKEN_AUDIENCES,
+          Setting.DOCUMENT_ACP_TYPE,
+          Setting.BACKUP_FOLDER);
+
+  /** The protections, and the other settings of logins that do not depend on the machine. */
+  static final List<Setting> LOGINS =
+      with(
+          PROTECTIONS,
+          Setting.OIDC_ISSUER,
+          Setting.OIDC_AUDIENCE,
+          Setting.OIDC_USER_CLAIM,
+          Setting.OIDC_ROLES_CLAIM,
+          Setting.OIDC_CA_FILE,
+          Setting.TLS_CLIENT_CA,
+          Setting.NODE_ACP_SCOPE,
+          Setting.TRUSTED_PROXIES);
+
+  static final List<Setting> ALL =
+      with(
+          LOGINS,
+          Setting.NODE_ACP,
+          Setting.TLS,
+          Setting.PUBLIC_KEY_PATH,
+          Setting.PRIVATE_KEY_PATH,
+          Setting.TLS_DOMAINS,
+          Setting.TLS_ACCEPT_TERMS,
+          Setting.TLS_EMAIL,
+          Setting.ACME_DIRECTORY,
+          Setting.ACME_CA_FILE,
+          Setting.ALLOWED_HOSTS,
+          Setting.ALLOWED_ORIGINS,
+          Setting.NO_CONSOLE,
+          Setting.NO_P2P,
+          Setting.KEY_EXCHANGE,
+          Setting.DEVELOPMENT);
+
+  /** The settings that name whose logins a node believes. */
+  static final List<Setting> AUTHORITIES =
+      List.of(Setting.TLS_CLIENT_CA, Setting.OIDC_ISSUER, Setting.OIDC_AUDIENCE);
+
+  private SecuritySettings() {}
+
+  private static List<Setting> with(List<Setting> first, Setting... others) {
+    return Stream.concat(first.stream(), Stream.of(others)).toList();
+  }
+
+  /**
+   * Returns the value that a configuration file gives a setting, in the form of {@link
+   * Settings#text}.
+   */
+  static String text(Map<String, Object> file, Setting setting) {
+    Object value = file.getOrDefault(setting.key(), setting.initial());
+    return value instanceof List<?> items
+        ? items.stream().map(String::valueOf).collect(Collectors.joining(","))
+        : value.toString();
+  }
+
+  static boolean isDefault(Map<String, Object> file, Setting setting) {
+    return text(file, setting).equals(text(Map.of(), setting));
+  }
+
+  /** Returns whether a file lacks a setting of the original's logins, or has a more open value. */
+  static boolean isWeaker(Map<String, Object> file, Map<String, Object> original, Setting setting) {
+    if (isDefault(original, setting)) {
+      return false;
+    }
+    String wanted = text(original, setting);
+    return switch (setting) {
+      case TOKEN_LIFETIME ->
+          isDefault(file, setting)
+              || Quantities.parseAge(text(file, setting)).compareTo(Quantities.parseAge(wanted))
+                  > 0;
+      case AUDIT_LEVEL -> !text(file, setting).equals("read");
+      case DURABILITY -> isDefault(file, setting);
+      case NO_P2P, NO_CONSOLE -> wanted.equals("true");
+      default -> LOGINS.contains(setting) && isDefault(file, setting);
+    };
+  }
+}

@@ -1,0 +1,193 @@
+package io.defradb.http.login;
+
+import io.defradb.acp.CollectionRights;
+import io.defradb.acp.NodeAccess;
+import io.defradb.acp.Principal;
+import io.defradb.db.Transaction;
+import io.defradb.fleet.description.Role;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes API keys, roles and relations to the node away in a restored store, and describes each
+ * change. For one thread.
+ */
+public final class RestoredLogins {
+  private final LoginStore store;
+  private final Holdings holdings;
+  private final NodeAccess node;
+  private final List<String> ended = new ArrayList<>();
+
+  public RestoredLogins(Transaction transaction, InstantSource clock) {
+    this.store = new LoginStore(transaction.local(), Map.of(), clock);
+    this.holdings = new Holdings(store, transaction);
+    this.node = transaction.nodeAccess();
+  }
+
+  /** Describes what was taken away. */
+  public List<String> ended() {
+    return ended;
+  }
+
+  /** Ends the rights that were given after a time. Returns false if some of them are unknown. */
+  public boolean undoAfter(Instant time) {
+    var history = new LoginHistory(store.local());
+    boolean isKnown = history.reaches(time);
+    Map<String, List<byte[]>> earlier = history.valuesSince(time);
+    store.keys().stream().filter(key -> key.created().isAfter(time)).forEach(this::revoke);
+    earlier.forEach(
+        (record, values) ->
+            limit(
+                record.substring(0, 1),
+                record.substring(1),
+                values.get(0).length == 0 ? null : values.get(0)));
+    endRelations(
+        (relation, actor) -> node.relationsOf(actor).getOrDefault(relation, time).isAfter(time));
+    return isKnown;
+  }
+
+  /**
+   * Ends the rights that a later state of the store does not have, unless they were given after a
+   * time.
+   */
+  public void limitTo(Transaction newer, Instant grantedUntil) {
+    var later = new LoginStore(newer.local(), Map.of(), store.clock());
+    Map<String, List<byte[]>> changedSince =
+        new LoginHistory(store.local()).valuesSince(grantedUntil);
+    for (ApiKey key : store.keys()) {
+      ApiKey next = key.created().isAfter(grantedUntil) ? key : later.key(key.id());
+      if (next == null) {
+        revoke(key);
+      } else if (!next.roles().containsAll(key.roles())) {
+        store.setRoles(key, common(key.roles(), next.roles()));
+        ended.add("roles of the API key " + key.name());
+      }
+    }
+    Map.of(
+            LoginStore.ROLE,
+            store.roleNames(),
+            LoginStore.GRANT,
+            store.byPrincipal(LoginStore.GRANT).keySet(),
+            LoginStore.BLOCKED,
+            later.blocked().keySet())
+        .forEach(
+            (kind, names) ->
+                names.forEach(
+                    name ->
+                        limitOlderPart(
+                            kind, name, later.get(kind, name), changedSince.get(kind + name))));
+    if (newer.nodeAccess().owner() != null) {
+      endRelations(
+          (relation, actor) ->
+              !newer.nodeAccess().relationsOf(actor).containsKey(relation)
+                  && !node.relationsOf(actor)
+                      .getOrDefault(relation, grantedUntil)
+                      .isAfter(grantedUntil));
+    }
+  }
+
+  /** Limits a record. If it has had {@code earlier} values, only what they all share can end. */
+  private void limitOlderPart(
+      String kind, String name, byte @Nullable [] other, @Nullable List<byte[]> earlier) {
+    if (earlier == null) {
+      limit(kind, name, other);
+    } else if (kind.equals(LoginStore.GRANT)) {
+      Set<String> revoked = store.granted(name);
+      earlier.forEach(it -> revoked.retainAll(LoginStore.decodeNames(it.length == 0 ? null : it)));
+      revoked.removeAll(LoginStore.decodeNames(other));
+      if (store.change(kind, name, roles -> roles.removeAll(revoked))) {
+        ended.add("roles of " + name);
+      }
+    }
+  }
+
+  /** Takes over the owner and the access control of a later state of the store. */
+  public void adoptOwner(NodeAccess later) {
+    String owner = later.owner();
+    if (owner == null) {
+      return;
+    }
+    if (node.owner() == null) {
+      node.configure(owner);
+      ended.add("administration by everybody");
+    } else if (!owner.equals(node.owner())) {
+      ended.add("the former owner " + node.owner());
+      node.replaceOwner(Principal.NODE, owner);
+    }
+    if (node.status() == NodeAccess.Status.DISABLED
+        && later.status() == NodeAccess.Status.ENABLED) {
+      node.reEnable(Principal.NODE);
+      ended.add("administration by everybody");
+    }
+  }
+
+  private void revoke(ApiKey key) {
+    store.revoke(key.id());
+    ended.add("the API key " + key.name() + " (" + key.id() + ")");
+  }
+
+  /**
+   * Limits a record to what another value of it allows; {@code null} = that record does not exist.
+   */
+  private void limit(String kind, String name, byte @Nullable [] other) {
+    if (kind.equals(LoginStore.ROLE)) {
+      limitRole(name, other == null ? null : LoginStore.decodeRole(other));
+      return;
+    }
+    Set<String> others = LoginStore.decodeNames(other);
+    if (store.change(
+        kind,
+        name,
+        roles ->
+            kind.equals(LoginStore.BLOCKED) ? roles.addAll(others) : roles.retainAll(others))) {
+      ended.add("roles of " + name);
+    }
+  }
+
+  private void limitRole(String name, @Nullable Role other) {
+    Role role = store.role(name);
+    if (role == null) {
+      return;
+    }
+    if (other == null) {
+      store.deleteRole(name);
+      ended.add("the role " + name);
+      return;
+    }
+    var limited = new Role(common(role.read(), other.read()), common(role.write(), other.write()));
+    if (!limited.equals(role)) {
+      store.setRole(name, limited);
+      ended.add("collections of the role " + name);
+    }
+  }
+
+  private static Set<String> common(Set<String> own, Set<String> other) {
+    if (other.contains(CollectionRights.EVERY)) {
+      return own;
+    }
+    return own.contains(CollectionRights.EVERY)
+        ? other
+        : own.stream().filter(other::contains).collect(Collectors.toSet());
+  }
+
+  private void endRelations(BiPredicate<String, String> hasEnded) {
+    holdings
+        .nodeActors()
+        .forEach(
+            (relation, actors) -> {
+              for (String actor : actors) {
+                if (!relation.equals("owner") && hasEnded.test(relation, actor)) {
+                  node.end(relation, actor);
+                  ended.add("the relationship " + relation + " of " + actor);
+                }
+              }
+            });
+  }
+}

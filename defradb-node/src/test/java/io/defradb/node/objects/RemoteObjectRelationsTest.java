@@ -1,0 +1,12 @@
+package io.defradb.node.objects;
+
+import io.defradb.embedded.ObjectRelationsTest;
+import java.nio.file.Path;
+
+/** Runs the inherited tests on the client of a node. */
+class RemoteObjectRelationsTest extends ObjectRelationsTest {
+  @Override
+  protected Backend open(Path root) {
+    return RemoteBackend.start(root);
+  }
+}

@@ -1,0 +1,12 @@
+package io.defradb.node.objects;
+
+import io.defradb.embedded.ObjectVersionsTest;
+import java.nio.file.Path;
+
+/** Runs the inherited tests on the client of a node. */
+class RemoteObjectVersionsTest extends ObjectVersionsTest {
+  @Override
+  protected Backend open(Path root) {
+    return RemoteBackend.start(root);
+  }
+}

@@ -1,0 +1,55 @@
+package io.defradb.db.restore;
+
+import io.defradb.db.LocalState;
+import io.defradb.db.LocalState.Space;
+import io.defradb.multiformats.Bytes;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The times of the last backups that a store has begun. An older copy of its files lacks the later
+ * times, so it can tell which backups it does not continue.
+ *
+ * @param times in the order of the backups
+ */
+public record BackupTimes(List<Instant> times) {
+  public static final BackupTimes UNKNOWN = new BackupTimes(List.of());
+  private static final byte[] KEY = {'b'};
+  private static final int TIMES_MAX = 256;
+
+  public BackupTimes {
+    times = List.copyOf(times);
+  }
+
+  /** Reads the result of {@link #toText}. */
+  public static BackupTimes parse(String text) {
+    return new BackupTimes(text.lines().map(Instant::parse).toList());
+  }
+
+  public static BackupTimes read(LocalState local) {
+    byte[] stored = local.get(Space.RESTORE, KEY);
+    return stored == null ? UNKNOWN : parse(Bytes.wrap(stored).toUtf8());
+  }
+
+  /** Records a backup, before its files are copied. */
+  public static void add(LocalState local, Instant time) {
+    List<Instant> times = new ArrayList<>(read(local).times);
+    times.add(time);
+    var latest =
+        new BackupTimes(times.subList(Math.max(0, times.size() - TIMES_MAX), times.size()));
+    local.put(Space.RESTORE, KEY, Bytes.utf8(latest.toText()).toArray());
+  }
+
+  public String toText() {
+    return times.stream().map(Instant::toString).collect(Collectors.joining("\n"));
+  }
+
+  /** Returns whether the store would still know a recorded backup of this time, but does not. */
+  public boolean lacks(Instant time) {
+    return !times.isEmpty()
+        && !times.contains(time)
+        && (times.size() < TIMES_MAX || time.isAfter(times.get(0)));
+  }
+}

@@ -1,0 +1,51 @@
+package io.defradb.db.restore;
+
+import io.defradb.db.Transaction;
+import io.defradb.db.feed.FeedFloors;
+import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.schema.CollectionVersion;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Finds what retention and truncations have done after a point. The log does not have the removed
+ * data.
+ */
+final class LaterRemovals {
+  private LaterRemovals() {}
+
+  /**
+   * Describes the irreversible change of a collection after an entry and its time, if there is any.
+   */
+  static Optional<String> find(
+      Transaction transaction, CollectionVersion collection, long point, Instant time) {
+    var records = new RetentionRecords(transaction, collection);
+    String name = collection.name();
+    long truncatedAt = records.get(Figure.TRUNCATED_AT);
+    boolean isTruncated = truncatedAt > 0 && truncatedAt >= time.getEpochSecond();
+    boolean isDated = records.get(Figure.REMOVED_AT) > 0;
+    if (isDated
+        ? records.time(Figure.REMOVED_AT).isAfter(time)
+        : isTruncated || hasRemoved(records) || FeedFloors.of(transaction, Set.of(name)) > point) {
+      return Optional.of(
+          isTruncated
+              ? name + " was truncated since then"
+              : "retention "
+                  + (isDated ? "has" : "may have")
+                  + " removed documents or commits of "
+                  + name
+                  + " since then");
+    }
+    return records.time(Figure.POLICY_SET_AT).isAfter(time)
+        ? Optional.of("the retention policy of " + name + " has changed since then")
+        : Optional.empty();
+  }
+
+  private static boolean hasRemoved(RetentionRecords records) {
+    return Stream.of(Figure.EVICTED_DOCUMENTS, Figure.DROPPED_DOCUMENTS, Figure.CUT_COMMITS)
+        .anyMatch(figure -> records.get(figure) > 0);
+  }
+}
