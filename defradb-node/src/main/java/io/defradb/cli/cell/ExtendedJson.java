@@ -22,8 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param wrapper the type that the file names, such as {@code $date}; empty = none
  * @param plain the value for a field with a type
  * @param nested the value for a JSON field
+ * @param written the value as it is in the file
  */
-public record ExtendedJson(String wrapper, @Nullable Object plain, @Nullable Object nested) {
+public record ExtendedJson(
+    String wrapper, @Nullable Object plain, @Nullable Object nested, Object written) {
   private static final int UUID_BYTES = 16;
 
   /**
@@ -33,13 +35,23 @@ public record ExtendedJson(String wrapper, @Nullable Object plain, @Nullable Obj
    *     the value unchanged.
    */
   public static ExtendedJson read(Object value, boolean isCertain) {
+    return new ExtendedJson(
+        wrapperOf(value), plain(value, false), isCertain ? plain(value, true) : value, value);
+  }
+
+  /** Returns the type that a value names; empty if it is not the wrapper of a string or number. */
+  static String wrapperOf(@Nullable Object value) {
     Object scalar = scalar(value);
-    String wrapper = "";
-    if (scalar != null && value instanceof Map<?, ?> object) {
-      boolean isUuid = object.containsKey("$binary") && scalar.toString().contains("-");
-      wrapper = isUuid ? "$uuid" : String.valueOf(object.keySet().iterator().next());
+    if (scalar == null || !(value instanceof Map<?, ?> object)) {
+      return "";
     }
-    return new ExtendedJson(wrapper, plain(value, false), isCertain ? plain(value, true) : value);
+    boolean isUuid = object.containsKey("$binary") && scalar.toString().contains("-");
+    return isUuid ? "$uuid" : String.valueOf(object.keySet().iterator().next());
+  }
+
+  /** Returns whether the stored value lacks a type that the file names. */
+  public boolean isConverted() {
+    return !wrapper.isEmpty() || !written.equals(nested);
   }
 
   /**
@@ -87,11 +99,14 @@ public record ExtendedJson(String wrapper, @Nullable Object plain, @Nullable Obj
     };
   }
 
+  /** Returns {@code null} for a year outside 0 to 9999, which RFC 3339 does not have. */
   private static @Nullable String date(@Nullable Object content) {
     Object millis = content instanceof NumberLiteral ? content : scalar(content);
-    return millis instanceof NumberLiteral number && number.text().matches("-?\\d{1,18}")
-        ? Instant.ofEpochMilli(Long.parseLong(number.text())).toString()
-        : null;
+    if (!(millis instanceof NumberLiteral number && number.text().matches("-?\\d{1,18}"))) {
+      return null;
+    }
+    String text = Instant.ofEpochMilli(Long.parseLong(number.text())).toString();
+    return Character.isDigit(text.charAt(0)) ? text : null;
   }
 
   /** Converts generic binary data to hexadecimal digits, and a UUID to its usual text. */

@@ -1,6 +1,8 @@
 package io.defradb.cli.cell;
 
 import io.defradb.document.FieldKind;
+import io.defradb.document.Value;
+import io.defradb.document.ValueConverter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,5 +36,10 @@ public record Field(String name, FieldKind kind, @Nullable Object defaultValue) 
   /** Returns the declaration of the field in SDL. */
   public String sdl() {
     return name + ": " + (isDecimal() ? "String @decimal" : kind.sdl().replace("Float64", "Float"));
+  }
+
+  /** Returns the value of a new document that does not set the field. */
+  public Value initialValue() {
+    return ValueConverter.ROUNDING.value(kind, defaultValue);
   }
 }

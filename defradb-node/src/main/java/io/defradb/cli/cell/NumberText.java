@@ -15,6 +15,7 @@ public record NumberText(String digits, Form form) {
   private static final Pattern WITH_POINT = pattern('.', ',');
   private static final Pattern WITH_COMMA = pattern(',', '.');
 
+  private static final Pattern TRAILING_ZERO = Pattern.compile("-?\\d+\\.\\d+0");
   private static final Pattern SYMBOL = Pattern.compile("\\h{0,20}+[\\p{Sc}%]\\h*+");
   private static final Pattern ABBREVIATED =
       Pattern.compile("\\d(?:[.,]\\d{1,5})?E\\+(?:1[1-9]|2\\d)");
@@ -80,6 +81,11 @@ public record NumberText(String digits, Form form) {
       return new NumberText(digits, Form.PADDED);
     }
     return new NumberText(digits, isDoubtful && fraction == null ? Form.DOUBTFUL : Form.PLAIN);
+  }
+
+  /** Returns whether the fraction ends with a zero that a float would lose, as in 1.10. */
+  public boolean hasTrailingZero() {
+    return digits.endsWith("0") && TRAILING_ZERO.matcher(digits).matches();
   }
 
   /** Returns whether a text is a number with either decimal mark. */

@@ -2,7 +2,7 @@ package io.defradb.cli.client;
 
 import io.defradb.cli.cell.ExtendedJsonWriter;
 import io.defradb.cli.cell.Field;
-import io.defradb.cli.cell.JsonInput;
+import io.defradb.cli.cell.MongoTypes;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
@@ -14,16 +14,10 @@ import io.defradb.cli.rows.JsonSink;
 import io.defradb.cli.rows.Notes;
 import io.defradb.cli.rows.OutputFile;
 import io.defradb.cli.rows.RowSink;
-import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.document.FieldKind;
-import io.defradb.document.JsonText;
-import io.defradb.error.DefraException;
 import io.defradb.error.FileReason;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -40,7 +34,6 @@ final class ExportCommand {
   private final Call call;
   private final FileFlags flags;
   private final Notes notes;
-  private long count;
 
   private ExportCommand(Call call) {
     this.call = call;
@@ -85,16 +78,13 @@ final class ExportCommand {
       String filter = JsonBody.checkedObject(call.text("filter").get());
       parameters.put("filter", JsonBody.object().json(name, filter).toString());
     }
-    try (OneShotClient.Opened snapshot =
-        node.openResult("GET", "/changes/snapshot", parameters, null)) {
-      var lines =
-          new BufferedReader(new InputStreamReader(snapshot.body(), StandardCharsets.UTF_8));
+    try (var snapshot = new CollectionSnapshot(node, parameters, "export")) {
       OutputFile.write(
-          call.console(), flags.file(), isGzip, out -> copy(lines, fields, sink(out, fields)));
+          call.console(), flags.file(), isGzip, out -> copy(snapshot, sink(out, fields)));
+      notes.print(snapshot.count() + " documents are exported");
     } catch (IOException e) {
       throw new CommandException("write " + flags.file() + ": " + FileReason.of(e), e);
     }
-    notes.print(count + " documents are exported");
   }
 
   private List<Field> fields(Target target) {
@@ -109,7 +99,9 @@ final class ExportCommand {
       }
       fields.add(field);
     }
-    return fields.isEmpty() ? target.fields() : fields;
+    return fields.isEmpty()
+        ? target.fields().stream().filter(it -> !it.equals(MongoTypes.FIELD)).toList()
+        : fields;
   }
 
   private RowSink sink(Writer out, List<Field> fields) throws IOException {
@@ -131,41 +123,15 @@ final class ExportCommand {
         out, fields, Objects.requireNonNullElse(flags.delimiter(), usual), mark, notes);
   }
 
-  private void copy(BufferedReader lines, List<Field> fields, RowSink sink) throws IOException {
-    for (Object line = next(lines); JsonInput.get(line, "end") == null; line = next(lines)) {
-      Object document = JsonInput.get(line, "document");
-      if (document == null) {
-        continue;
-      }
-      List<@Nullable Object> values = new ArrayList<>(fields.size());
-      for (Field field : fields) {
-        boolean isId = field.name().equals(Target.DOC_ID);
-        values.add(isId ? JsonInput.get(line, "docID") : JsonInput.get(document, field.name()));
-      }
-      sink.write(values);
-      count++;
-      if (notes.isProgressDue()) {
-        notes.print(count + " documents are written");
-      }
-    }
+  private void copy(CollectionSnapshot snapshot, RowSink sink) throws IOException {
+    snapshot.read(
+        stored -> {
+          Map<Object, @Nullable Object> document = new HashMap<>();
+          stored.fields().forEach(document::put);
+          document.put(Target.DOC_ID, stored.docId());
+          sink.write(document);
+        },
+        notes);
     sink.finish();
-  }
-
-  /** Returns the next line as JSON; {@code null} for a heartbeat. Throws if the stream is cut. */
-  private @Nullable Object next(BufferedReader lines) {
-    Exception cause = null;
-    try {
-      String line = lines.readLine();
-      if (line != null) {
-        return line.isEmpty() ? null : JsonText.parse(line);
-      }
-    } catch (IOException | DefraException cut) {
-      cause = cut;
-    }
-    throw new CommandException(
-        "the export is incomplete after "
-            + count
-            + " documents: the node has stopped or closed the connection, or the token has expired",
-        cause);
   }
 }

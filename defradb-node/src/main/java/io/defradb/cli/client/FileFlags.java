@@ -6,9 +6,11 @@ import io.defradb.cli.command.Call;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.load.ColumnChoices;
+import io.defradb.cli.load.RepeatChoices;
 import io.defradb.cli.load.Spelling;
 import io.defradb.cli.rows.CsvOptions;
 import java.nio.charset.Charset;
+import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.HashMap;
@@ -37,6 +39,13 @@ record FileFlags(Call call) {
   /** Returns the name of the file; {@code -} stands for a standard stream. */
   String file() {
     return call.arguments().isEmpty() ? "-" : call.arguments().get(0);
+  }
+
+  /** Returns the name that keeps appended files with equal content apart; empty = none. */
+  String appendedName() {
+    return call.isOn("append") && !file().equals("-")
+        ? String.valueOf(Path.of(file()).getFileName())
+        : "";
   }
 
   /** Returns the extension of the file before {@code .gz}, in lower case. */
@@ -112,6 +121,20 @@ record FileFlags(Call call) {
         pairs("rename", '=', "COLUMN=FIELD"),
         types,
         call.list("key"));
+  }
+
+  RepeatChoices repeats() {
+    var choices =
+        new RepeatChoices(
+            call.list("match"),
+            call.isOn("upsert"),
+            call.isOn("skip-existing"),
+            call.isOn("dry-run"));
+    if (call.isOn("append")
+        && (choices.isUpsert() || choices.isSkipping() || !choices.match().isEmpty())) {
+      throw new CommandException("--append excludes --match, --skip-existing and --upsert");
+    }
+    return choices;
   }
 
   /** Throws if one of the flags is given, because the file's format has no use for it. */

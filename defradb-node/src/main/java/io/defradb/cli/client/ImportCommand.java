@@ -6,10 +6,15 @@ import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.load.ColumnChoices;
+import io.defradb.cli.load.DanglingLinks;
 import io.defradb.cli.load.DocumentMaker;
 import io.defradb.cli.load.FieldNames;
 import io.defradb.cli.load.FileSurvey;
+import io.defradb.cli.load.RelationKeys;
+import io.defradb.cli.load.RepeatCheck;
+import io.defradb.cli.load.RepeatChoices;
 import io.defradb.cli.load.Spelling;
+import io.defradb.cli.load.StoredRows;
 import io.defradb.cli.load.Target;
 import io.defradb.cli.rows.CsvSource;
 import io.defradb.cli.rows.InputFile;
@@ -25,15 +30,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The CLI command {@code defradb client import}, which stores the rows of a CSV or JSON file as
- * documents. It reads the file twice, and stores nothing during the first pass.
+ * documents. It stores nothing until it has read the whole file, and compared it with the
+ * collection.
  */
 final class ImportCommand {
   private final Call call;
@@ -56,6 +64,7 @@ final class ImportCommand {
         .taking(Arguments.exactly(1, "<file | ->"))
         .with(
             FileFlags.COLLECTION,
+            Flag.on("append", "Add the rows without comparing them with the stored documents"),
             Flag.list("columns", "Names of the columns, for a CSV file without a header"),
             Flag.on("create", "Create the collection if it is missing, with inferred types"),
             Flag.text("dates", "Meaning of numeric dates: dmy, mdy, ymd, excel, unix or unix-ms"),
@@ -67,16 +76,18 @@ final class ImportCommand {
             Flag.text("format", "csv, ndjson or mongo; default: by the content"),
             Flag.list("ignore", "Columns that are not imported"),
             Flag.list("key", "Fields that identify a row, with --create"),
+            Flag.list("match", "Fields by which rows find their documents, instead of a key"),
             Flag.list("null", "Strings in CSV that mean no value, such as NA"),
             Flag.text("quote", "Quote character of CSV, or none"),
             Flag.text(
                 "rejects", "File for rejected rows; default: COLLECTION.rejects.csv or .ndjson"),
             Flag.list("rename", "Fields of columns, as COLUMN=FIELD"),
             Flag.number("skip", "Number of lines before the header of CSV"),
+            Flag.on("skip-existing", "Add only the rows that the collection does not have"),
             Flag.number("skip-last", "Number of rows at the end of CSV that are not data"),
             Flag.text("time-zone", "Zone of dates that have none").withDefault("\"UTC\""),
             Flag.list("types", "Types instead of the inferred ones, as FIELD:TYPE"),
-            Flag.on("upsert", "Update the documents whose key exists"),
+            Flag.on("upsert", "Update the documents that have the key or ID of a row"),
             Flag.on("verbatim", "Keep blanks around cells, and apostrophes before formulas"))
         .requiring("collection");
   }
@@ -85,6 +96,7 @@ final class ImportCommand {
     String name = flags.collection();
     ColumnChoices choices = flags.columns();
     Spelling spelling = flags.spelling();
+    RepeatChoices repeats = flags.repeats();
     Target existing = CollectionList.find(node, name);
     if (existing == null && !call.isOn("create")) {
       throw new CommandException(
@@ -100,16 +112,75 @@ final class ImportCommand {
       RowSource source = source(InputText.of(file, flags.encoding()), existing, choices);
       FileSurvey.Result survey =
           new FileSurvey(name, existing, choices, spelling, notes).run(source);
-      if (call.isOn("upsert") && survey.target().key().isEmpty()) {
-        throw new CommandException("--upsert needs a collection with a @key");
-      }
-      try (RejectFile rejects = rejects(name, source);
-          var maker = new DocumentMaker(survey, file)) {
-        if (existing == null) {
-          create(survey.target());
+      Map<String, Target> related = CollectionList.related(node, survey.target());
+      try (var relations = new RelationKeys(related);
+          var check = new RepeatCheck(survey, repeats, notes)) {
+        relations.load(survey, source, this::readStored);
+        boolean isCompared =
+            existing != null
+                && !call.isOn("append")
+                && check.isNeeded()
+                && hasDocuments(existing, repeats);
+        if (isCompared || check.isByMatch()) {
+          try (var maker = new DocumentMaker(survey, file, flags.appendedName(), relations)) {
+            check.run(source, maker, isCompared ? this::readStored : (collection, visitor) -> {});
+          }
         }
-        store(source, survey, maker, rejects);
+        check.requireDecided();
+        try (RejectFile rejects = rejects(name, source);
+            var maker = new DocumentMaker(survey, file, flags.appendedName(), relations)) {
+          if (existing == null) {
+            create(survey.target());
+          }
+          store(source, survey, maker, check, rejects);
+          new DanglingLinks(linked(related, survey), survey, notes)
+              .report(source, this::readStored);
+          if (rejects.count() > 0) {
+            if (!call.isOn("dry-run")) {
+              relations.reportMissing(survey, source, this::readStored, notes);
+            }
+            throw new CommandException(
+                "%s of %s rows were rejected: correct them in %s, and import that file"
+                    .formatted(rejects.count(), survey.rows(), rejects.path()));
+          }
+        }
       }
+    }
+  }
+
+  /** Returns the related collections in which the file's DocIDs can be looked up. */
+  private Map<String, Target> linked(Map<String, Target> related, FileSurvey.Result survey) {
+    Map<String, Target> linked = new HashMap<>(related);
+    linked.keySet().retainAll(survey.relationsByDocId());
+    linked
+        .values()
+        .removeIf(
+            other ->
+                (call.isOn("dry-run") && other.name().equals(survey.target().name()))
+                    || CollectionSnapshot.hasDocuments(node, other.name()).isEmpty());
+    return linked;
+  }
+
+  private boolean hasDocuments(Target target, RepeatChoices repeats) {
+    Optional<Boolean> found = CollectionSnapshot.hasDocuments(node, target.name());
+    if (found.isEmpty()) {
+      String problem =
+          "you may not read " + target.name() + ", so rows that it already has cannot be found";
+      if (repeats.isSkipping()
+          || !repeats.match().isEmpty()
+          || (repeats.isUpsert() && target.key().isEmpty())) {
+        throw new CommandException(problem);
+      }
+      notes.print("Warning: " + problem + ".");
+    }
+    return found.orElse(false);
+  }
+
+  private void readStored(String collection, StoredRows.Visitor visitor) throws IOException {
+    try (var snapshot =
+        new CollectionSnapshot(
+            node, Map.of("collections", collection), "comparison with " + collection)) {
+      snapshot.read(visitor, notes);
     }
   }
 
@@ -175,56 +246,88 @@ final class ImportCommand {
     }
   }
 
-  private void store(
-      RowSource source, FileSurvey.Result survey, DocumentMaker maker, RejectFile rejects)
-      throws IOException, InterruptedException {
-    var request =
+  private RowUpload upload(Target target, String mode, RejectFile rejects) {
+    String path = "/collections/" + OneShotClient.escape(target.name());
+    return new RowUpload(
         new RepeatedRequest(
-            node,
-            "/collections/" + OneShotClient.escape(survey.target().name()),
-            Map.of(call.isOn("upsert") ? "upsert" : "skipEqual", "true"),
-            call.console().err(),
-            Duration.ofSeconds(1));
-    var upload = new RowUpload(request, rejects);
+            node, path, Map.of(mode, "true"), call.console().err(), Duration.ofSeconds(1)),
+        rejects);
+  }
+
+  private void store(
+      RowSource source,
+      FileSurvey.Result survey,
+      DocumentMaker maker,
+      RepeatCheck check,
+      RejectFile rejects)
+      throws IOException, InterruptedException {
+    Target target = survey.target();
+    String skip = call.isOn("skip-existing") ? "skipExisting" : "skipEqual";
+    RowUpload upload =
+        upload(target, call.isOn("upsert") && !target.key().isEmpty() ? "upsert" : skip, rejects);
+    RowUpload updates = upload(target, "upsert", rejects);
+    var skipped = new AtomicLong();
     try {
       source.read(
           row -> {
-            byte[] document = document(row, maker, rejects);
-            if (document != null && !call.isOn("dry-run")) {
-              upload.add(row, document);
+            RepeatCheck.Action action = decide(row, maker, check, rejects);
+            if (action instanceof RepeatCheck.Skip) {
+              upload.countExisting();
+              skipped.incrementAndGet();
+            } else if (action instanceof RepeatCheck.Create create && !call.isOn("dry-run")) {
+              upload.add(row, create.row().creation());
+            } else if (action instanceof RepeatCheck.Update update && !call.isOn("dry-run")) {
+              updates.add(row, update.row().update(update.docId()));
             }
             if (notes.isProgressDue()) {
               notes.print(maker.count() + " of " + survey.rows() + " rows are read");
             }
           });
+      updates.flush();
       upload.flush();
     } catch (DefraException | IOException failure) {
       throw new CommandException(
           "%s of %s rows are stored; repeat the command to store the others: %s"
-              .formatted(upload.stored() + upload.existing(), survey.rows(), failure.getMessage()),
+              .formatted(
+                  upload.stored() + updates.stored() + upload.existing(),
+                  survey.rows(),
+                  failure.getMessage()),
           failure);
     }
     JsonBody counts =
         JsonBody.object()
             .json("rows", Long.toString(maker.count()))
-            .json("stored", Long.toString(upload.stored()))
+            .json("stored", Long.toString(upload.stored() + updates.stored()))
             .json("existing", Long.toString(upload.existing()))
             .json("rejected", Long.toString(rejects.count()));
+    if (updates.stored() > 0) {
+      notes.print("Updated documents: " + updates.stored());
+    }
+    if (call.isOn("append") && upload.existing() > 0) {
+      notes.print(
+          "Warning: rows that are already stored were not added again (%s). %s"
+              .formatted(
+                  upload.existing(),
+                  survey.generatesIds()
+                      ? "To add the same content again, give the file another name."
+                      : "Only rows that get a @generated ID can be stored twice."));
+    }
+    if (check.hasRun() && target.key().isEmpty() && upload.existing() > skipped.get()) {
+      notes.print(
+          ("Warning: new rows were not added (%s), because they have the first values of a document"
+                  + " that may have changed since. A @key, or a new value in a @generated field, keeps them apart.")
+              .formatted(upload.existing() - skipped.get()));
+    }
     node.print(counts.bytes());
     if (maker.count() != survey.rows()) {
       throw new CommandException("the file has changed during the import");
     }
-    if (rejects.count() > 0) {
-      throw new CommandException(
-          "%s of %s rows were rejected: correct them in %s, and import that file"
-              .formatted(rejects.count(), survey.rows(), rejects.path()));
-    }
   }
 
-  private static byte @Nullable [] document(Row row, DocumentMaker maker, RejectFile rejects)
-      throws IOException {
+  private static RepeatCheck.@Nullable Action decide(
+      Row row, DocumentMaker maker, RepeatCheck check, RejectFile rejects) throws IOException {
     try {
-      return maker.make(row);
+      return check.decide(maker.make(row), row.place());
     } catch (DefraException reason) {
       rejects.add(row, reason.getMessage());
       return null;

@@ -1,6 +1,7 @@
 package io.defradb.cli.client;
 
 import io.defradb.cli.command.CommandException;
+import io.defradb.cli.load.RepeatCheck;
 import io.defradb.cli.rows.RejectFile;
 import io.defradb.cli.rows.Row;
 import io.defradb.client.NodeAnswer;
@@ -44,6 +45,11 @@ final class RowUpload {
     }
   }
 
+  /** Counts a row that is not sent, because the node has it. */
+  void countExisting() {
+    existing++;
+  }
+
   /** Sends the rows that wait. */
   void flush() throws IOException, InterruptedException {
     int size = rows.size();
@@ -60,7 +66,9 @@ final class RowUpload {
       }
       String reason = reasonOfRow(answer);
       if (count == 1) {
-        rejects.add(rows.get(from++), reason);
+        rejects.add(
+            rows.get(from++),
+            reason.contains(", Different: ") ? reason + RepeatCheck.UPSERT_HINT : reason);
       } else {
         Matcher place = PLACE.matcher(reason);
         int before = place.find() ? Integer.parseInt(place.group(1)) - 1 : count / 2;

@@ -32,11 +32,20 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
     try {
       input = given instanceof Cell cell ? ofCell(cell) : ofJson(given);
     } catch (DefraException wrong) {
-      String text = given instanceof Cell cell ? cell.text() : String.valueOf(given);
-      throw new CommandException(
-          field.name() + ": " + Notes.excerpt(text) + " " + wrong.getMessage(), wrong);
+      throw rejected(given, wrong.getMessage(), wrong);
     }
-    return ValueConverter.EXACT.field(field.name(), field.kind(), input);
+    try {
+      return ValueConverter.EXACT.field(field.name(), field.kind(), input);
+    } catch (DefraException wrong) {
+      // The converter adds this description to the errors that have the Go node's wording.
+      Object expected = wrong.context().get("Expected");
+      throw expected == null ? wrong : rejected(given, "is not " + expected, wrong);
+    }
+  }
+
+  private CommandException rejected(@Nullable Object given, String reason, DefraException cause) {
+    String text = given instanceof Cell cell ? cell.text() : String.valueOf(given);
+    return new CommandException(field.name() + ": " + Notes.excerpt(text) + " " + reason, cause);
   }
 
   private @Nullable Object ofJson(@Nullable Object value) {
@@ -74,6 +83,9 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
     if (number == null && NumberText.hasSymbol(text)) {
       throw new CommandException(
           "has a currency or percent sign: format the column as plain numbers, and save it again");
+    }
+    if (number == null && field.kind() == FieldKind.INT) {
+      throw new CommandException("is not an integer; --null names strings that mean no value");
     }
     if (number == null) {
       throw new CommandException(

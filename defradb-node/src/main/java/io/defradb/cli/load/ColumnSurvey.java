@@ -9,8 +9,13 @@ import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.rows.Notes;
 import io.defradb.document.FieldKind;
+import io.defradb.document.NumberLiteral;
 import java.time.ZoneOffset;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * column's own values decide first, then those of the other columns. It never guesses.
  */
 final class ColumnSurvey {
+  /** A time that the node writes in another way: without trailing zeros, with Z and with T. */
+  private static final Pattern REWRITTEN_TIME =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\d( .*|T.*(\\.\\d*0[-+Z].*|[-+]00:00))");
+
   private final String name;
   private final Spelling spelling;
   private final @Nullable Field declared;
@@ -30,8 +39,12 @@ final class ColumnSurvey {
   /** The first reading begins with the day, the second with the month. */
   private final Evidence dates = new Evidence();
 
+  /** The doubtful cells of a declared field, by decimal mark. */
+  private final Map<Character, DoubtfulCells> doubtful = new HashMap<>();
+
   private @Nullable Sample shortYear;
   private boolean hasLocalDates;
+  private boolean hasCodes;
   private boolean hasCommas;
   private boolean hasIntegers;
   private boolean hasFractions;
@@ -40,6 +53,7 @@ final class ColumnSurvey {
   private boolean hasRoundValues;
 
   private @Nullable Sample abbreviated;
+  private @Nullable Sample rewrittenTime;
 
   /**
    * Begins a survey.
@@ -51,6 +65,19 @@ final class ColumnSurvey {
     this.name = name;
     this.declared = declared;
     this.spelling = spelling;
+    if (declared != null) {
+      for (char mark : List.of('.', ',')) {
+        doubtful.put(mark, new DoubtfulCells(declared, spelling, mark));
+      }
+    }
+  }
+
+  String name() {
+    return name;
+  }
+
+  boolean hasCodes() {
+    return hasCodes;
   }
 
   void add(long line, @Nullable Object value) {
@@ -58,7 +85,11 @@ final class ColumnSurvey {
       withPoint.add(line, value);
       withComma.add(line, value);
     }
+    doubtful.values().forEach(cells -> cells.add(line, value));
     String text = value instanceof Cell cell ? cell.bare() : value instanceof String it ? it : null;
+    if (!hasCodes && declared != null && declared.kind() == FieldKind.STRING) {
+      hasCodes = value instanceof NumberLiteral || (text != null && RewrittenCodes.isCode(text));
+    }
     if (text == null) {
       return;
     }
@@ -71,6 +102,11 @@ final class ColumnSurvey {
     }
     if (declared == null || declared.kind() == FieldKind.DATE_TIME) {
       addDate(sample);
+      if (value instanceof String
+          && rewrittenTime == null
+          && REWRITTEN_TIME.matcher(text).matches()) {
+        rewrittenTime = sample;
+      }
     }
   }
 
@@ -134,8 +170,15 @@ final class ColumnSurvey {
     checkAbbreviated(field, notes);
     if (declared == null) {
       explain(guess(mark), notes);
+    } else {
+      Objects.requireNonNull(doubtful.get(mark)).report(notes);
     }
     boolean isDate = field.kind() == FieldKind.DATE_TIME;
+    if (isDate && rewrittenTime != null) {
+      notes.print(
+          "In the column %s, %s is stored as the same time in another notation; a String field keeps the text."
+              .formatted(name, rewrittenTime));
+    }
     if (isDate && hasLocalDates && spelling.zone() == null && notes.isNew("zone")) {
       notes.print("Dates without a time zone are read as UTC; --time-zone changes that.");
     }
@@ -158,7 +201,7 @@ final class ColumnSurvey {
       throw undecided(
           finding, "save the column with all its digits, or give --types " + name + ":Float");
     }
-    if (field.kind() == FieldKind.STRING || field.isDecimal()) {
+    if (field.kind() == FieldKind.STRING || (field.isNumber() && field.kind() != FieldKind.INT)) {
       notes.print("Warning: the column " + name + " " + finding + ".");
     }
   }
@@ -174,6 +217,11 @@ final class ColumnSurvey {
       notes.print(
           "%s is a String because of %s; --types or --null changes that."
               .formatted(name, guess.firstMismatch()));
+    }
+    if (guess.firstDoubtfulNumber() != null) {
+      notes.print(
+          "In the column %s, %s is read as a number; --types %s:String keeps the text."
+              .formatted(name, guess.firstDoubtfulNumber(), name));
     }
     if (guess.couldBeDays()) {
       notes.print(
@@ -201,6 +249,7 @@ final class ColumnSurvey {
       if (notes.isNew("comma")) {
         notes.print("Numbers have a decimal comma, as " + decisive.forSecond() + " shows.");
       }
+      noteReading(numbers, "with a decimal comma; --decimal", notes);
       return ',';
     }
     Sample open = numbers.ambiguous();
@@ -208,9 +257,7 @@ final class ColumnSurvey {
     if (decisive == null && open != null && !isImplied) {
       throw undecided("has " + open + ", which could be a fraction or thousands", remedy);
     }
-    if (open != null && numbers.forFirst() == null && notes.isNew("point")) {
-      notes.print("Numbers such as " + open + " have a decimal point; --decimal changes that.");
-    }
+    noteReading(numbers, "with a decimal point; --decimal", notes);
     return '.';
   }
 
@@ -257,7 +304,17 @@ final class ColumnSurvey {
               ? "Dates begin with the day, as " + decisive.forFirst() + " shows."
               : "Dates begin with the month, as " + decisive.forSecond() + " shows.");
     }
+    noteReading(dates, "with the " + (isDayFirst ? "day" : "month") + " first; --dates", notes);
     return isDayFirst ? DateStyle.DMY : DateStyle.MDY;
+  }
+
+  /** Names the first value of the column that the other notation would give another meaning. */
+  private void noteReading(Evidence own, String readingAndFlag, Notes notes) {
+    if (own.ambiguous() != null) {
+      notes.print(
+          "In the column %s, %s is read %s changes that."
+              .formatted(name, own.ambiguous(), readingAndFlag));
+    }
   }
 
   private static @Nullable Evidence decisive(Evidence own, Evidence all) {

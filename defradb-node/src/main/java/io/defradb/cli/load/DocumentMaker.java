@@ -1,12 +1,12 @@
 package io.defradb.cli.load;
 
+import io.defradb.cli.cell.Cell;
 import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.MongoTypes;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.rows.InputFile;
 import io.defradb.cli.rows.Row;
-import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
-import io.defradb.document.ValueConverter;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 
 /**
@@ -26,64 +27,66 @@ import java.util.UUID;
  */
 public final class DocumentMaker implements Closeable {
   private final Target target;
-  private final Map<String, ColumnReader> readers;
+
   private final MessageDigest sha256;
   private final List<String> generated;
   private final byte[] fileDigest;
   private final List<String> identity;
+  private final FileSurvey.Result survey;
+  private final RelationKeys relations;
   private final Map<String, Value> defaults = new HashMap<>();
-  private final SeenRows seen;
+  private final DiskMap lines;
   private long position;
 
-  /** Prepares the conversion of a surveyed file. */
-  public DocumentMaker(FileSurvey.Result survey, InputFile file) throws IOException {
+  /**
+   * Prepares the conversion of a surveyed file.
+   *
+   * @param fileName also determines the generated IDs; empty = only the content does
+   */
+  public DocumentMaker(
+      FileSurvey.Result survey, InputFile file, String fileName, RelationKeys relations)
+      throws IOException {
     this.target = survey.target();
-    this.readers = survey.readers();
+    this.survey = survey;
+    this.relations = relations;
     try {
       this.sha256 = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException impossible) {
       throw new IllegalStateException(impossible);
     }
-    this.identity =
-        target.key().isEmpty() ? target.fields().stream().map(Field::name).toList() : target.key();
-    this.generated = target.generated().stream().filter(identity::contains).toList();
+    this.identity = target.identity();
+    this.generated = target.generatedIdentity();
     if (!generated.isEmpty()) {
+      sha256.update(fileName.getBytes(StandardCharsets.UTF_8));
       file.addTo(sha256);
     }
     this.fileDigest = sha256.digest();
     for (Field field : target.fields()) {
       if (field.defaultValue() != null) {
-        defaults.put(
-            field.name(), ValueConverter.ROUNDING.value(field.kind(), field.defaultValue()));
+        defaults.put(field.name(), field.initialValue());
       }
     }
-    this.seen = new SeenRows(survey.rows());
+    this.lines = new DiskMap(2, survey.rows());
   }
 
-  /** Returns the JSON of the next row. Throws a {@code DefraException} if it must be rejected. */
-  public byte[] make(Row row) throws IOException {
+  /** Converts the next row. Throws a {@code DefraException} if it must be rejected. */
+  public Draft make(Row row) throws IOException {
     position++;
     Map<String, Value> values = values(row);
-    boolean isUnique = false;
+    Map<String, Value> ids = new LinkedHashMap<>();
     for (String name : generated) {
       if (values.getOrDefault(name, Value.NULL).isNull()) {
-        values.put(name, new Value.Text(generatedId(name)));
-        isUnique = true;
+        ids.put(name, new Value.Text(generatedId(name)));
       }
     }
-    if (!isUnique) {
-      requireNew(values, row.line());
+    String column = survey.docIdColumn();
+    Object cell = column == null ? null : row.values().get(column);
+    String docId = cell instanceof Cell written ? written.bare() : Objects.toString(cell, "");
+    var draft = new Draft(target, values, defaults, ids, docId.isEmpty() ? null : docId);
+    if (ids.isEmpty()) {
+      requireNew(draft, row);
     }
-    var json = new JsonWriter().beginObject();
-    values.forEach(
-        (name, value) -> {
-          // A null matters only if it replaces a default, or the stored value of a key's document.
-          boolean isNullWanted = defaults.containsKey(name) || !target.key().isEmpty();
-          if (!value.isNull() || (isNullWanted && !target.generated().contains(name))) {
-            json.name(name).value(value);
-          }
-        });
-    return json.endObject().toBytes();
+    return draft;
   }
 
   /** Returns the number of rows so far, including the rejected ones. */
@@ -91,19 +94,26 @@ public final class DocumentMaker implements Closeable {
     return position;
   }
 
-  private Map<String, Value> values(Row row) {
+  private Map<String, Value> values(Row row) throws IOException {
     if (row.problem() != null) {
       throw new CommandException(row.problem());
     }
     Map<String, Value> values = new LinkedHashMap<>();
-    row.values()
-        .forEach(
-            (column, value) -> {
-              ColumnReader reader = readers.get(column);
-              if (reader != null) {
-                values.put(reader.field().name(), reader.read(value));
-              }
-            });
+    var types = new MongoTypes();
+    for (String column : row.values().keySet()) {
+      ColumnReader reader = survey.readers().get(column);
+      if (reader != null) {
+        Object cell = row.values().get(column);
+        Value value = reader.read(relations.resolve(reader.field(), cell));
+        values.put(reader.field().name(), target.storable(reader.field(), value));
+        if (survey.keepsMongoTypes()) {
+          types.add(reader.field(), cell);
+        }
+      }
+    }
+    if (survey.keepsMongoTypes()) {
+      values.putIfAbsent(MongoTypes.FIELD.name(), types.value());
+    }
     return values;
   }
 
@@ -116,30 +126,30 @@ public final class DocumentMaker implements Closeable {
     return new UUID(high, (hash.getLong() >>> 2) | Long.MIN_VALUE).toString();
   }
 
-  private void requireNew(Map<String, Value> values, long line) throws IOException {
-    var json = new JsonWriter().beginObject();
-    for (String name : identity) {
-      Value value = values.getOrDefault(name, defaults.getOrDefault(name, Value.NULL));
-      if (value.isNull() && !target.key().isEmpty()) {
+  private void requireNew(Draft draft, Row row) throws IOException {
+    for (String name : target.key()) {
+      if (draft.value(name).isNull()) {
         throw new CommandException("the key " + name + " has no value");
       }
-      json.name(name).value(value);
     }
-    long earlier = seen.putIfAbsent(sha256.digest(json.endObject().toBytes()), line);
-    if (earlier > 0 && !target.key().isEmpty()) {
-      throw new CommandException("the row has the same key as line " + earlier);
-    }
-    if (earlier > 0) {
+    Digest digest = Digest.of(identity, draft::value);
+    long[] earlier = lines.get(digest);
+    if (earlier[0] > 0 && !target.key().isEmpty()) {
       throw new CommandException(
-          "the row equals line "
-              + earlier
+          "the row has the same key as " + Row.place(earlier[0], earlier[1]));
+    }
+    if (earlier[0] > 0) {
+      throw new CommandException(
+          "the row equals "
+              + Row.place(earlier[0], earlier[1])
               + ", and equal values are one document"
               + (generated.isEmpty() ? "; a field rowID: String @generated keeps them apart" : ""));
     }
+    lines.put(digest, row.line(), row.number());
   }
 
   @Override
   public void close() throws IOException {
-    seen.close();
+    lines.close();
   }
 }

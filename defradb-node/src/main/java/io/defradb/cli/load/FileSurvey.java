@@ -1,6 +1,9 @@
 package io.defradb.cli.load;
 
+import io.defradb.cli.cell.ExtendedJson;
 import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.MongoTypes;
+import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.rows.Notes;
 import io.defradb.cli.rows.Row;
@@ -8,11 +11,15 @@ import io.defradb.cli.rows.RowSource;
 import io.defradb.document.FieldKind;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,18 +43,26 @@ public final class FileSurvey {
   private final Map<String, ColumnSurvey> columns = new LinkedHashMap<>();
   private final Map<String, String> columnsByField = new HashMap<>();
   private final List<String> unknown = new ArrayList<>();
+  private final Set<String> relationsByKey = new LinkedHashSet<>();
+  private final Set<String> relationsByDocId = new HashSet<>();
+  private @Nullable String docIdColumn;
+  private @Nullable String indexColumn;
+  private boolean isMongo;
+  private boolean beginsWithColumns;
   private long rows;
 
   /** The collection, and how the columns are converted for it. */
   public static final class Result {
+    private final FileSurvey survey;
     private final Target target;
-    private final long rows;
     private final Map<String, ColumnReader> readers;
+    private final boolean keepsMongoTypes;
 
-    private Result(Target target, long rows, Map<String, ColumnReader> readers) {
+    private Result(FileSurvey survey, Target target, Map<String, ColumnReader> readers) {
+      this.survey = survey;
       this.target = target;
-      this.rows = rows;
       this.readers = readers;
+      this.keepsMongoTypes = survey.isMongo && target.fields().contains(MongoTypes.FIELD);
     }
 
     public Target target() {
@@ -56,11 +71,70 @@ public final class FileSurvey {
 
     /** Returns the number of rows, including those that will be rejected. */
     public long rows() {
-      return rows;
+      return survey.rows;
     }
 
     Map<String, ColumnReader> readers() {
       return readers;
+    }
+
+    /** Returns the fields that the file fills. */
+    List<String> fields() {
+      return readers.values().stream().map(it -> it.field().name()).toList();
+    }
+
+    /** Returns the filled fields without generated IDs and row numbers. */
+    List<String> contentFields() {
+      return fields().stream()
+          .filter(it -> !target.generated().contains(it))
+          .filter(it -> !it.equals(indexField()))
+          .toList();
+    }
+
+    /** Returns whether the file has a column of DocIDs or generated IDs, as an export has. */
+    boolean hasIds() {
+      return docIdColumn() != null || !Collections.disjoint(fields(), target.generated());
+    }
+
+    @Nullable String docIdColumn() {
+      return survey.docIdColumn;
+    }
+
+    /** Returns the fields of the relations in which a cell is not a DocID. */
+    Set<String> relationsByKey() {
+      return survey.relationsByKey;
+    }
+
+    /** Returns the fields of the relations in which a cell is a DocID. */
+    public Set<String> relationsByDocId() {
+      return survey.relationsByDocId;
+    }
+
+    boolean keepsMongoTypes() {
+      return keepsMongoTypes;
+    }
+
+    /** Returns whether the import gives every row an ID that keeps equal rows apart. */
+    public boolean generatesIds() {
+      return !fields().containsAll(target.generatedIdentity());
+    }
+
+    /** Returns the field that stores the row numbers of pandas or R; {@code null} = none. */
+    @Nullable String indexField() {
+      String column = Objects.requireNonNullElse(survey.indexColumn, "");
+      ColumnReader reader = readers.get(survey.indexColumn);
+      // A column that the user has named has values, such as years.
+      return reader == null || !survey.choices.name(column).equals(column)
+          ? null
+          : reader.field().name();
+    }
+
+    /** Returns the declared String fields for which the file has codes, such as numbers. */
+    List<String> codeFields() {
+      return survey.columns.values().stream()
+          .filter(ColumnSurvey::hasCodes)
+          .map(ColumnSurvey::name)
+          .toList();
     }
   }
 
@@ -84,6 +158,8 @@ public final class FileSurvey {
 
   /** Reads the file. Throws an error that names a flag if the file leaves a question open. */
   public Result run(RowSource source) throws IOException, InterruptedException {
+    indexColumn = source.indexColumn();
+    isMongo = source.isMongo();
     source.columns().forEach(this::column);
     requireKnown();
     source.read(this::add);
@@ -105,17 +181,71 @@ public final class FileSurvey {
             "the file has no column for the key %s: give --rename COLUMN=%s".formatted(name, name));
       }
     }
-    return new Result(target, rows, readers);
+    var result = new Result(this, target, readers);
+    if (isMongo && !result.keepsMongoTypes()) {
+      notes.print(
+          ("Warning: an export for mongoimport cannot restore types such as $oid and"
+                  + " nested $date, unless you first add the schema: extend type %s { %s }")
+              .formatted(collection, MongoTypes.FIELD.sdl()));
+    }
+    if (!isMongo
+        && source.columns().isEmpty()
+        && target.fields().contains(MongoTypes.FIELD)
+        && !columnsByField.containsKey(MongoTypes.FIELD.name())) {
+      notes.print(
+          "The file has no types of MongoDB, so stored documents keep theirs; --format mongo replaces them.");
+    }
+    if (isMongo || columns.containsKey(MONGO_ID)) {
+      reportRenamed();
+    }
+    if (rows == 1 && beginsWithColumns) {
+      notes.print(
+          "Warning: the file is one object, and becomes one document. If it is a table "
+              + "of pandas, write it with to_json(orient=\"records\").");
+    }
+    return result;
+  }
+
+  private void reportRenamed() {
+    columns.forEach(
+        (name, column) -> {
+          if (!choices.name(name).equals(column.name())) {
+            notes.print(
+                "Warning: %s is renamed to %s, also in an export for mongoimport."
+                    .formatted(Notes.excerpt(name), column.name()));
+          }
+        });
+  }
+
+  /** Returns whether a value maps row numbers to cells, as pandas writes a column by default. */
+  private static boolean isColumn(@Nullable Object value) {
+    Object written = value instanceof ExtendedJson extended ? extended.written() : value;
+    return written instanceof Map<?, ?> cells
+        && !cells.isEmpty()
+        && cells.keySet().stream().allMatch(it -> NumberText.isNumber(String.valueOf(it)));
   }
 
   private void add(Row row) {
     rows++;
+    if (rows == 1) {
+      beginsWithColumns =
+          !row.values().isEmpty() && row.values().values().stream().allMatch(FileSurvey::isColumn);
+    }
     row.values()
         .forEach(
             (name, value) -> {
               ColumnSurvey column = column(name);
               if (column != null) {
                 column.add(row.line(), value);
+                isMongo =
+                    isMongo || (value instanceof ExtendedJson extended && extended.isConverted());
+                if (existing != null && existing.relations().containsKey(column.name())) {
+                  if (RelationKeys.isKey(value)) {
+                    relationsByKey.add(column.name());
+                  } else if (RelationKeys.docIdIn(value) != null) {
+                    relationsByDocId.add(column.name());
+                  }
+                }
               }
             });
     if (notes.isProgressDue()) {
@@ -130,7 +260,10 @@ public final class FileSurvey {
       return known;
     }
     if (List.of(Row.REASON, Target.DOC_ID).contains(choices.name(name))) {
-      if (notes.isNew(name)) {
+      boolean isDocId = existing != null && choices.name(name).equals(Target.DOC_ID);
+      if (isDocId) {
+        docIdColumn = name;
+      } else if (notes.isNew(name)) {
         notes.print("The column " + name + " is ignored; --rename would import it.");
       }
       return null;
@@ -141,7 +274,14 @@ public final class FileSurvey {
     }
     Field declared = existing == null ? null : existing.fieldOf(choices.name(name));
     if (existing != null && declared == null) {
-      unknown.add(name);
+      if (!choices.name(name).equals(indexColumn)) {
+        unknown.add(name);
+      } else if (notes.isNew(name)) {
+        notes.print(
+            ("The first column has numbers but no name, and is ignored; --rename "
+                    + "%s=FIELD would import it.")
+                .formatted(name));
+      }
       return null;
     }
     String field = declared == null ? newName(name) : declared.name();
@@ -199,11 +339,23 @@ public final class FileSurvey {
                       .formatted(
                           name, String.join(", ", fields.stream().map(Field::name).toList())));
             });
+    if (isMongo && !columnsByField.containsKey(MongoTypes.FIELD.name())) {
+      fields.add(MongoTypes.FIELD);
+    }
     List<String> key = choices.key();
     if (key.isEmpty() && fields.stream().anyMatch(FileSurvey::isMongoId)) {
       key = List.of(MONGO_ID);
+    } else if (key.isEmpty() && columnsByField.containsKey(MONGO_ID)) {
+      notes.print(
+          "Warning: _id is not the key, because its values are not all strings or all integers."
+              + " An export sorts the fields of an object, which MongoDB takes for another _id.");
     }
     if (!key.isEmpty()) {
+      if (fields.contains(new Field("generation", FieldKind.INT, null))) {
+        notes.print(
+            "Warning: the node sets the field generation of a key, and it cannot be changed."
+                + " If the column has data, give --rename generation=FIELD.");
+      }
       List<String> names = key;
       fields.replaceAll( // a key cannot be decimal, and a String has the same digits
           field ->

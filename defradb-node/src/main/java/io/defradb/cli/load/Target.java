@@ -6,12 +6,17 @@ import static io.defradb.cli.cell.JsonInput.items;
 import io.defradb.cli.cell.Field;
 import io.defradb.cli.cell.JsonInput;
 import io.defradb.cli.command.CommandException;
+import io.defradb.document.DocIds;
 import io.defradb.document.FieldKind;
 import io.defradb.document.NumberLiteral;
+import io.defradb.document.Value;
+import io.defradb.document.ValueNotation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +26,23 @@ import org.jspecify.annotations.Nullable;
  * @param fields those that store a value, including the DocIDs of relations
  * @param key the fields of {@code @key}
  * @param generated the fields of {@code @generated}
+ * @param root the ID of the collection; empty = it does not exist yet
+ * @param relations the roots of the related collections, by the fields that store their DocIDs
  */
-public record Target(String name, List<Field> fields, List<String> key, List<String> generated) {
-  /** The pseudo-field with the ID of a document. It can be exported, but not imported. */
+public record Target(
+    String name,
+    List<Field> fields,
+    List<String> key,
+    List<String> generated,
+    String root,
+    Map<String, String> relations) {
+  /** The pseudo-field with the ID of a document. An import only finds documents by it. */
   public static final String DOC_ID = "_docID";
+
+  /** Describes a collection that an import creates. */
+  Target(String name, List<Field> fields, List<String> key, List<String> generated) {
+    this(name, fields, key, generated, "", Map.of());
+  }
 
   /** Reads an item of {@code GET /collections}, given as JSON input. Throws for a view. */
   public static Target of(@Nullable Object description) {
@@ -39,12 +57,21 @@ public record Target(String name, List<Field> fields, List<String> key, List<Str
     }
     List<String> decimals = names(version, "Decimals");
     List<Field> fields = new ArrayList<>();
+    String root = rootOf(description);
+    Map<String, String> relations = new HashMap<>();
     for (Object field : items(get(get(description, "schema"), "Fields"))) {
       String fieldName = String.valueOf(get(field, "Name"));
       FieldKind kind =
           get(field, "Kind") instanceof NumberLiteral number
               ? FieldKind.byNumber(Integer.parseInt(number.text()))
               : null;
+      if (get(get(field, "Kind"), "Root") instanceof String other) {
+        relations.put(fieldName + "_id", other);
+      } else if (get(get(field, "Kind"), "RelativeID") instanceof String number) {
+        // Types that refer to each other in a cycle have the same root with a number.
+        relations.put(
+            fieldName + "_id", number.isEmpty() ? root : root.replaceFirst("-\\d+$", "-" + number));
+      }
       if (kind != null && !fieldName.equals(DOC_ID)) {
         fields.add(
             new Field(
@@ -57,7 +84,47 @@ public record Target(String name, List<Field> fields, List<String> key, List<Str
         names(version, "Key").stream()
             .map(it -> fields.stream().anyMatch(field -> field.name().equals(it)) ? it : it + "_id")
             .toList();
-    return new Target(name, fields, key, names(version, "Generated"));
+    return new Target(name, fields, key, names(version, "Generated"), root, relations);
+  }
+
+  /** Returns the ID of the collection that an item of {@code GET /collections} describes. */
+  public static String rootOf(@Nullable Object description) {
+    return String.valueOf(get(get(description, "schema"), "Root"));
+  }
+
+  /** Returns the fields from which DocIDs are derived. */
+  List<String> identity() {
+    return key.isEmpty() ? fields.stream().map(Field::name).toList() : key;
+  }
+
+  /** Returns the generated fields that keep equal rows apart. */
+  List<String> generatedIdentity() {
+    return generated.stream().filter(identity()::contains).toList();
+  }
+
+  /** Returns whether every row must state its key, so that the node recognizes it. */
+  boolean hasNaturalKey() {
+    return !key.isEmpty() && generatedIdentity().isEmpty();
+  }
+
+  /** Returns the values in a form in which equal decimals and times have the same digest. */
+  Function<String, Value> normalized(Function<String, Value> values) {
+    return it ->
+        ValueNotation.normalize(Objects.requireNonNull(field(it)).kind(), values.apply(it));
+  }
+
+  /** Returns a value as the node accepts it: a time in a key must be in UTC. */
+  Value storable(Field field, Value value) {
+    return field.kind() == FieldKind.DATE_TIME && key.contains(field.name())
+        ? ValueNotation.normalize(field.kind(), value)
+        : value;
+  }
+
+  /** Returns the DocID of the first document that is created with these values. */
+  String docId(Function<String, Value> values) {
+    Map<String, Value> content = new HashMap<>();
+    identity().forEach(it -> content.put(it, values.apply(it)));
+    return DocIds.derive(content, it -> Objects.requireNonNull(field(it)).kind(), root).text();
   }
 
   private static List<String> names(@Nullable Object version, String list) {
@@ -84,8 +151,16 @@ public record Target(String name, List<Field> fields, List<String> key, List<Str
             .filter(
                 field ->
                     FieldNames.comparable(field.name()).equals(wanted)
-                        || (field.kind() == FieldKind.ID && field.name().equals(column + "_id")))
+                        || (field.kind() == FieldKind.ID
+                            && FieldNames.comparable(field.name()).equals(wanted + "id")))
             .toList();
+    if (similar.size() > 1) {
+      similar =
+          similar.stream().filter(it -> FieldNames.comparable(it.name()).equals(wanted)).toList();
+    }
+    if (similar.size() > 1) { // --create adds rowID beside the field of a column Row ID
+      similar = similar.stream().filter(it -> !generated.contains(it.name())).toList();
+    }
     return similar.size() == 1 ? similar.get(0) : null;
   }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class TypeGuess {
   private static final Pattern NUMBER = Pattern.compile("-?\\d+(\\.\\d+)?([eE][-+]?\\d{1,4})?");
   private static final Pattern INTEGER = Pattern.compile("-?\\d+");
-  private static final Pattern TRAILING_ZERO = Pattern.compile("-?\\d+\\.\\d+0");
+
   private static final Pattern TIMESTAMP = Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ].*");
 
   /** The numbers that spreadsheets have for the days from 1954 to 2064. */
@@ -42,6 +42,8 @@ final class TypeGuess {
   private final Set<Shape> shapes = EnumSet.noneOf(Shape.class);
   private boolean isCsv;
   private boolean hasNulls;
+  private boolean hasStrings;
+  private boolean hasMongoDates;
   private boolean hasFractions;
   private boolean fitsInt = true;
   private boolean fitsFloat = true;
@@ -68,6 +70,7 @@ final class TypeGuess {
     } else if (value instanceof NumberLiteral number) {
       addNumber(number.text());
     } else if (value instanceof String text) {
+      hasStrings = true;
       DateText date = TIMESTAMP.matcher(text).matches() ? date(text) : null;
       shapes.add(date == null || date.offset().isEmpty() ? Shape.TEXT : Shape.DATE);
     } else if (value instanceof List<?> list) {
@@ -82,7 +85,10 @@ final class TypeGuess {
 
   private void addExtended(long line, ExtendedJson value) {
     switch (value.wrapper()) {
-      case "$date" -> shapes.add(Shape.DATE);
+      case "$date" -> {
+        shapes.add(Shape.DATE);
+        hasMongoDates = true;
+      }
       case "$binary" -> shapes.add(Shape.BLOB);
       case "$numberDecimal" -> {
         shapes.add(Shape.NUMBER);
@@ -105,7 +111,7 @@ final class TypeGuess {
     NumberText number = cell.isGuarded() ? null : NumberText.parse(text, decimalMark);
     if (number != null && number.form() != NumberText.Form.PADDED) {
       addNumber(number.digits());
-      fitsFloat &= !TRAILING_ZERO.matcher(number.digits()).matches();
+      fitsFloat &= !number.hasTrailingZero();
       couldBeDays &= SERIAL_DAY.matcher(number.digits()).matches();
       hasFractions |= number.digits().contains(".");
       if (number.form() == NumberText.Form.DOUBTFUL && firstDoubtful == null) {
@@ -164,7 +170,7 @@ final class TypeGuess {
     }
     return switch (shapes.iterator().next()) {
       case BOOLEAN -> "Boolean";
-      case DATE -> "DateTime";
+      case DATE -> hasStrings && hasMongoDates ? "String" : "DateTime";
       case BLOB -> "Blob";
       case TEXT, NUMBER -> "String";
       case LIST -> items == null ? "JSON" : items.listType();
@@ -197,5 +203,10 @@ final class TypeGuess {
       return null;
     }
     return firstText == null ? firstDoubtful : firstText;
+  }
+
+  /** Returns the first value in a column of numbers that could also be a code. */
+  @Nullable Sample firstDoubtfulNumber() {
+    return isNumber() ? firstDoubtful : null;
   }
 }

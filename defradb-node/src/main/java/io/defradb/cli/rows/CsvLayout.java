@@ -19,9 +19,15 @@ import java.util.regex.Pattern;
  *
  * @param skip lines before the header, or before the data if there is no header
  * @param sizes the numbers of cells that a row may have; cells beyond the names must be blank
+ * @param index the position of the column that only numbers the rows; -1 = none
  */
 record CsvLayout(
-    char delimiter, int skip, boolean hasHeader, List<String> names, Set<Integer> sizes) {
+    char delimiter,
+    int skip,
+    boolean hasHeader,
+    List<String> names,
+    Set<Integer> sizes,
+    int index) {
 
   private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
   private static final Pattern SEP_LINE = Pattern.compile("(?i)\"?sep=(.)\"?[,;\\t]*\\R");
@@ -35,13 +41,17 @@ record CsvLayout(
     Matcher sep = SEP_LINE.matcher(text.text());
     boolean hasSep = sep.lookingAt();
     int skip = Math.max(options.skip() == null ? 0 : options.skip(), hasSep ? 1 : 0);
-    List<Character> delimiters = hasSep ? List.of(sep.group(1).charAt(0)) : DELIMITERS;
+    List<Character> delimiters =
+        hasSep
+            ? List.of(sep.group(1).charAt(0))
+            : DataFrameHeader.hasSpaces(text.text()) ? List.of(' ') : DELIMITERS;
     List<CsvSample> samples =
         (options.delimiter() == null ? delimiters : List.of(options.delimiter()))
             .stream()
                 .filter(delimiter -> delimiter != options.quote())
                 .map(delimiter -> CsvSample.parse(text, skip, delimiter, options.quote()))
                 .filter(sample -> !sample.rows().isEmpty())
+                .map(DataFrameHeader::completed)
                 .toList();
     if (samples.isEmpty()) {
       throw new CommandException(
@@ -50,7 +60,7 @@ record CsvLayout(
     CsvSample sample = choose(samples, isField);
     if (!options.columns().isEmpty()) {
       List<String> names = options.columns();
-      return new CsvLayout(sample.delimiter(), skip, false, names, Set.of(names.size()));
+      return new CsvLayout(sample.delimiter(), skip, false, names, Set.of(names.size()), -1);
     }
     CsvLine header = options.skip() == null ? header(sample, isField) : sample.rows().get(0);
     List<String> names = names(header);
@@ -65,7 +75,13 @@ record CsvLayout(
         && data.stream().allMatch(row -> row.cells().size() == names.size() + 1)) {
       sizes.add(names.size() + 1); // each row ends with a delimiter
     }
-    return new CsvLayout(sample.delimiter(), (int) header.number() - 1, true, names, sizes);
+    return new CsvLayout(
+        sample.delimiter(),
+        (int) header.number() - 1,
+        true,
+        names,
+        sizes,
+        DataFrameHeader.index(header, data));
   }
 
   private static CsvSample choose(List<CsvSample> samples, Predicate<String> isField) {
@@ -89,6 +105,7 @@ record CsvLayout(
   /** Returns whether the file is one named column, whose values may contain other delimiters. */
   private static boolean isSingleColumn(CsvSample sample, Predicate<String> isField) {
     return CsvSample.names(sample.rows().get(0), isField) == 1
+        && DELIMITERS.stream().noneMatch(it -> sample.rows().get(0).cells().get(0).indexOf(it) == 0)
         && sample.rows().stream().allMatch(row -> row.cells().size() == 1);
   }
 
@@ -96,6 +113,9 @@ record CsvLayout(
   private static CsvLine header(CsvSample sample, Predicate<String> isField) {
     CsvLine named = sample.rowOfNames(isField);
     boolean isKnown = CsvSample.names(named, isField) > 0;
+    if (!isKnown && DataFrameHeader.isFirstRow(sample)) {
+      return sample.rows().get(0);
+    }
     CsvLine header = isKnown ? named : sample.firstFullRow();
     List<CsvLine> above =
         sample.rows().stream().filter(it -> it.number() < header.number()).toList();
@@ -104,7 +124,9 @@ record CsvLayout(
       boolean isApart = last.number() + 1 < header.number() || last.cells().get(0).startsWith("#");
       boolean areTitles =
           above.stream().allMatch(row -> 2 * row.filled() <= header.filled())
-              && (isKnown || isApart || (last.filled() == 1 && header.filled() > 2));
+              && (isKnown
+                  || isApart
+                  || (last.filled() == 1 && last.width() < header.width() && header.filled() > 2));
       if (!areTitles) {
         long first = above.get(0).number();
         throw new CommandException(

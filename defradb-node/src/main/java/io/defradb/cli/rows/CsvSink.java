@@ -14,6 +14,7 @@ import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,21 +26,21 @@ public final class CsvSink implements RowSink {
   public static final String BYTE_ORDER_MARK = "\ufeff";
 
   /** Quotes the texts that a reader would otherwise change or split. */
-  private static final QuoteStrategy QUOTES =
-      new QuoteStrategy() {
-        @Override
-        public boolean quoteEmpty(int line, int index) {
-          return true;
-        }
+  private record Quotes(Set<String> nulls) implements QuoteStrategy {
+    @Override
+    public boolean quoteEmpty(int line, int index) {
+      return true;
+    }
 
-        @Override
-        public boolean quoteValue(int line, int index, String value) {
-          return value.strip().length() < value.length()
-              || value.indexOf(';') >= 0
-              || value.indexOf('\t') >= 0
-              || value.charAt(0) < ' ';
-        }
-      };
+    @Override
+    public boolean quoteValue(int line, int index, String value) {
+      return value.strip().length() < value.length()
+          || value.indexOf(';') >= 0
+          || value.indexOf('\t') >= 0
+          || value.charAt(0) < ' '
+          || nulls.contains(value);
+    }
+  }
 
   private final Writer out;
   private final List<Field> fields;
@@ -56,18 +57,19 @@ public final class CsvSink implements RowSink {
     this.delimiter = delimiter;
     this.decimalMark = decimalMark;
     this.notes = notes;
-    out.write(line(delimiter, new ArrayList<>(fields.stream().map(Field::name).toList())));
+    out.write(
+        line(delimiter, new ArrayList<>(fields.stream().map(Field::name).toList()), Set.of()));
   }
 
   @Override
-  public void write(List<@Nullable Object> values) throws IOException {
-    List<@Nullable String> cells = new ArrayList<>(values.size());
-    for (int i = 0; i < values.size(); i++) {
-      Object value = values.get(i);
-      cells.add(value == null ? null : cell(fields.get(i), value));
+  public void write(Object document) throws IOException {
+    List<@Nullable String> cells = new ArrayList<>(fields.size());
+    for (Field field : fields) {
+      Object value = JsonInput.get(document, field.name());
+      cells.add(value == null ? null : cell(field, value));
     }
-    emptyRows += values.stream().allMatch(Objects::isNull) ? 1 : 0;
-    out.write(line(delimiter, cells));
+    emptyRows += cells.stream().allMatch(Objects::isNull) ? 1 : 0;
+    out.write(line(delimiter, cells, Set.of()));
   }
 
   private String cell(Field field, Object value) {
@@ -93,13 +95,13 @@ public final class CsvSink implements RowSink {
     return NumberText.isNumber(text) ? text : FormulaGuard.add(text);
   }
 
-  /** Returns one row with its line break. */
-  static String line(char delimiter, List<@Nullable String> cells) {
+  /** Returns one row with its line break. The strings in {@code nulls} are quoted. */
+  static String line(char delimiter, List<@Nullable String> cells, Set<String> nulls) {
     var line = new StringWriter();
     CsvWriter.builder()
         .fieldSeparator(delimiter)
         .lineDelimiter(LineDelimiter.LF)
-        .quoteStrategy(QUOTES)
+        .quoteStrategy(new Quotes(nulls))
         .bufferSize(0)
         .build(line)
         .writeRecord(cells);

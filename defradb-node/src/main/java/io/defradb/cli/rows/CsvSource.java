@@ -34,6 +34,9 @@ public final class CsvSource implements RowSource {
   private final Notes notes;
   private final boolean quotesAll;
 
+  /** The strings of {@code --null} that are text if they are quoted, as in the files of R. */
+  private final Set<String> bareNulls;
+
   private CsvSource(InputText text, CsvOptions options, CsvLayout layout, Notes notes)
       throws IOException {
     this.text = text;
@@ -41,6 +44,25 @@ public final class CsvSource implements RowSource {
     this.layout = layout;
     this.notes = notes;
     this.quotesAll = isEveryCellQuoted();
+    this.bareNulls =
+        !quotesAll && layout.names().contains(Row.REASON) ? options.nulls() : findBareNulls();
+  }
+
+  private Set<String> findBareNulls() throws IOException {
+    Set<String> found = new HashSet<>();
+    try (var lines = new Lines()) {
+      for (CsvLine line = lines.next();
+          line != null && found.size() < options.nulls().size();
+          line = lines.next()) {
+        for (int i = 0; i < line.cells().size(); i++) {
+          String cell = line.cells().get(i).strip();
+          if (!cell.isEmpty() && !line.quoted().get(i) && options.nulls().contains(cell)) {
+            found.add(cell);
+          }
+        }
+      }
+    }
+    return found;
   }
 
   /**
@@ -123,12 +145,18 @@ public final class CsvSource implements RowSource {
         values.put(names.get(i), cells.get(i));
       }
     }
-    return new Row(line.number(), values, problem, length, reason -> rejected(reason, cells));
+    return new Row(line.number(), 0, values, problem, length, reason -> rejected(reason, cells));
   }
 
+  /** The header of an appended file can begin with a byte-order mark, which also hides a quote. */
   private boolean isHeader(CsvLine line) {
-    return layout.names().size() > 1
-        && line.cells().subList(0, layout.names().size()).equals(layout.names());
+    List<String> names = layout.names();
+    if (names.size() < 2
+        || !line.cells().subList(1, names.size()).equals(names.subList(1, names.size()))) {
+      return false;
+    }
+    String first = line.cells().get(0).replaceFirst("^\\uFEFF\"?(.*?)\"?$", "$1");
+    return names.get(0).equals(first.isEmpty() ? "column1" : first);
   }
 
   private @Nullable Cell cell(CsvLine line, int index) {
@@ -141,12 +169,18 @@ public final class CsvSource implements RowSource {
               + line.number()
               + "; --verbatim keeps them.");
     }
-    if ((cell.isEmpty() && (!isQuoted || quotesAll)) || options.nulls().contains(cell)) {
+    if (isQuoted && looksLikeRows(cell) && notes.isNew("rows in a cell")) {
+      notes.print(
+          "Warning: a quoted cell in line "
+              + line.number()
+              + " looks like several rows; --quote none reads quotes as text.");
+    }
+    if ((cell.isEmpty() && (!isQuoted || quotesAll)) || meansNull(cell, isQuoted, line.number())) {
       return null;
     }
     String value = options.isVerbatim() ? cell : FormulaGuard.remove(cell);
     boolean isGuarded = value.length() < cell.length();
-    if (isGuarded && notes.isNew("apostrophes")) {
+    if (isGuarded && index != layout.names().indexOf(Row.REASON) && notes.isNew("apostrophes")) {
       notes.print(
           "Apostrophes that guard formulas are removed, as in line "
               + line.number()
@@ -154,6 +188,37 @@ public final class CsvSource implements RowSource {
     }
     boolean keepsBlanks = options.isVerbatim() && value.strip().length() < value.length();
     return new Cell(value, isGuarded || keepsBlanks);
+  }
+
+  /**
+   * Returns whether a cell has the delimiters of a whole row for each line break, as between two
+   * stray quotes.
+   */
+  private boolean looksLikeRows(String cell) {
+    long expected =
+        cell.indexOf('\n') < 0
+            ? 0
+            : cell.chars().filter(it -> it == '\n').count() * (layout.names().size() - 1);
+    return expected > 0 && cell.chars().filter(it -> it == layout.delimiter()).count() == expected;
+  }
+
+  /** Applies {@code --null}, and names the first cell that could have the other meaning. */
+  private boolean meansNull(String cell, boolean isQuoted, long line) {
+    if (!options.nulls().contains(cell)) {
+      if (!isQuoted && cell.equals("NA") && notes.isNew("bare NA")) {
+        notes.print(
+            "Warning: NA is read as text, as in line %s; --null NA reads it as no value."
+                .formatted(line));
+      }
+      return false;
+    }
+    boolean isNull = !isQuoted || !bareNulls.contains(cell);
+    if (isQuoted && !quotesAll && notes.isNew("quoted " + cell)) {
+      notes.print(
+          "Warning: %s in quotes is read as %s, as in line %s."
+              .formatted(Notes.excerpt(cell), isNull ? "no value" : "text", line));
+    }
+    return isNull;
   }
 
   private String rejected(String reason, List<@Nullable Cell> cells) {
@@ -173,12 +238,19 @@ public final class CsvSource implements RowSource {
     if (!options.isVerbatim()) {
       cells.replaceAll(cell -> cell == null ? null : CsvSink.guardedUnlessNumber(cell));
     }
-    return CsvSink.line(layout.delimiter(), cells);
+    // A space is recognized as a delimiter only between quoted names.
+    boolean needsTabs = layout.delimiter() == ' ' && options.delimiter() == null;
+    return CsvSink.line(needsTabs ? '\t' : layout.delimiter(), cells, options.nulls());
   }
 
   @Override
   public List<String> columns() {
     return layout.names();
+  }
+
+  @Override
+  public @Nullable String indexColumn() {
+    return layout.index() < 0 ? null : layout.names().get(layout.index());
   }
 
   /** Most programs with decimal commas use another delimiter. Rejected rows can come from any. */

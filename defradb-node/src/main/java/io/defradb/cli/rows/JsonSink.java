@@ -33,16 +33,17 @@ public final class JsonSink implements RowSink {
   }
 
   @Override
-  public void write(List<@Nullable Object> values) throws IOException {
-    Map<String, @Nullable Object> object = new LinkedHashMap<>();
-    for (int i = 0; i < values.size(); i++) {
-      Field field = fields.get(i);
-      object.put(
-          field.name(), extended == null ? values.get(i) : extended.write(field, values.get(i)));
-    }
-    String json = JsonInput.print(object);
+  public void write(Object document) throws IOException {
+    String json =
+        JsonInput.print(extended == null ? plain(document) : extended.document(fields, document));
     out.write(isArray ? (isEmpty ? "[\n" : ",\n") + json : json + "\n");
     isEmpty = false;
+  }
+
+  private Map<String, @Nullable Object> plain(Object document) {
+    Map<String, @Nullable Object> object = new LinkedHashMap<>();
+    fields.forEach(field -> object.put(field.name(), JsonInput.get(document, field.name())));
+    return object;
   }
 
   @Override

@@ -61,7 +61,7 @@ public final class JsonSource implements RowSource {
     for (String line = lines.readLine(); line != null; line = lines.readLine(), number++) {
       reader.endRow(number);
       if (!line.isBlank()) {
-        visitor.visit(row(number, line));
+        visitor.visit(row(number, 0, line));
       }
     }
   }
@@ -69,9 +69,10 @@ public final class JsonSource implements RowSource {
   private void readValues(InputText.RowReader reader, Visitor visitor)
       throws IOException, InterruptedException {
     var values = new JsonValueReader(new Utf8Stream(reader));
+    long number = 0;
     for (byte[] value = next(values); value != null; value = next(values)) {
       reader.endRow(values.line());
-      visitor.visit(row(values.line(), new String(value, StandardCharsets.UTF_8)));
+      visitor.visit(row(values.line(), ++number, new String(value, StandardCharsets.UTF_8)));
     }
   }
 
@@ -85,7 +86,7 @@ public final class JsonSource implements RowSource {
     }
   }
 
-  private Row row(long line, String json) {
+  private Row row(long line, long number, String json) {
     Map<String, @Nullable Object> values = new LinkedHashMap<>();
     String problem = null;
     try {
@@ -98,7 +99,7 @@ public final class JsonSource implements RowSource {
     } catch (DefraException malformed) {
       problem = malformed.getMessage().replace(" in line 1, column ", " in column ");
     }
-    return new Row(line, values, problem, json.length(), reason -> rejected(reason, json));
+    return new Row(line, number, values, problem, json.length(), reason -> rejected(reason, json));
   }
 
   private @Nullable Object value(@Nullable Object value, boolean isCertain) {
@@ -136,5 +137,10 @@ public final class JsonSource implements RowSource {
   @Override
   public String extension() {
     return "ndjson";
+  }
+
+  @Override
+  public boolean isMongo() {
+    return dialect == Dialect.MONGO;
   }
 }

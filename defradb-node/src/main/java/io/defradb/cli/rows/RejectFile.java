@@ -43,7 +43,7 @@ public final class RejectFile implements Closeable {
 
   /** Writes a row, and prints the first few reasons. */
   public void add(Row row, String reason) {
-    String placed = "line " + row.line() + ": " + reason;
+    String placed = row.place() + ": " + reason;
     if (++count <= SHOWN_MAX) {
       notes.print("Rejected " + placed);
     }

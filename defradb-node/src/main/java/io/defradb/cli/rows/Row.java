@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A row of a CSV file, or an object of a JSON file.
  *
  * @param line the line in which it begins, from 1
+ * @param number its position among the rows, from 1; 0 = the line identifies it
  * @param values by column: {@code null}, a {@code Cell}, an {@code ExtendedJson}, or JSON input
  * @param problem why the row cannot be read; {@code null} = it can
  * @param length its approximate number of characters
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Row(
     long line,
+    long number,
     Map<String, @Nullable Object> values,
     @Nullable String problem,
     int length,
@@ -22,4 +24,14 @@ public record Row(
 
   /** The column that holds the reason in a file of rejected rows. An import ignores it. */
   public static final String REASON = "_error";
+
+  /** Returns the row's location, for a message. */
+  public String place() {
+    return place(line, number);
+  }
+
+  /** Returns the location of the row with this line and number. */
+  public static String place(long line, long number) {
+    return "line " + line + (number == 0 ? "" : ", row " + number);
+  }
 }

@@ -2,6 +2,7 @@ package io.defradb.cli.rows;
 
 import java.io.IOException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The rows of a file, which can be read several times. */
 public interface RowSource {
@@ -25,4 +26,14 @@ public interface RowSource {
 
   /** Returns the extension for a file of rejected rows, such as {@code csv}. */
   String extension();
+
+  /** Returns the unnamed first column in which pandas and R number rows; {@code null} = none. */
+  default @Nullable String indexColumn() {
+    return null;
+  }
+
+  /** Returns whether the user has said that the file comes from MongoDB. */
+  default boolean isMongo() {
+    return false;
+  }
 }

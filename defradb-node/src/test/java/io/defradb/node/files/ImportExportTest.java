@@ -6,6 +6,7 @@ import static io.defradb.node.files.FileCommands.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.cli.InProcessCli;
+import io.defradb.document.JsonText;
 import io.defradb.node.testing.BackedUpNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -302,5 +303,100 @@ class ImportExportTest {
             """);
     assertThat(text(files.cli.run("client collection list --output table --name " + name).ok()))
         .matches("name +\\| documents\n-+\\+-+\n" + name + " +\\| +3\n\\(1 row\\)\n");
+  }
+
+  @Test
+  void givenEveryKindOfValue_whenImportedInAnotherFormat_thenTheRowsAreRecognized()
+      throws IOException {
+    String copy = files.add(ALL_KINDS + " rowID: String @generated");
+    files.load(copy, files.export(source, "--format csv"), "").ok();
+    assertThat(counts(files.load(copy, files.export(source, ""), "--skip-existing").ok()))
+        .containsExactly(304, 0, 304, 0);
+  }
+
+  @Test
+  void givenAFileOfMongoexport_whenExported_thenItHasTheTypesThatCameIn() throws IOException {
+    String file =
+        """
+        {"_id":{"$oid":"aaaaaaaaaaaaaaaaaaaaaa01"},"ref":{"$oid":"aaaaaaaaaaaaaaaaaaaaaa02"},\
+        "label":"2026-02-02T00:00:00Z","n":1,"long":{"$numberLong":"5"},"none":null,\
+        "refs":[{"$oid":"aaaaaaaaaaaaaaaaaaaaaa02"},{"$oid":"aaaaaaaaaaaaaaaaaaaaaa03"}],\
+        "uuid":{"$binary":{"base64":"AAECAwQFBgcICQoLDA0ODw==","subType":"04"}},\
+        "inner":{"list":[{"at":{"$date":"2026-01-01T00:00:00Z"}},2.0,{"$numberDecimal":"1.50"},"x"]}}
+        {"_id":"aaaaaaaaaaaaaaaaaaaaaa02","ref":"aaaaaaaaaaaaaaaaaaaaaa01","n":2.5}
+        """;
+    String name = files.newName();
+    files.load(name, file, "--create").ok();
+    assertThat(counts(files.load(name, file, "").ok())).containsExactly(2, 0, 2, 0);
+    assertThat(files.export(name, "--format mongo").lines().map(JsonText::parse))
+        .containsExactlyInAnyOrderElementsOf(file.lines().map(JsonText::parse).toList());
+    assertThat(files.export(name, "")).doesNotContain("$");
+
+    files.load(name, "_id,ref\naaaaaaaaaaaaaaaaaaaaaa01,edited\n", "--upsert").ok();
+    assertThat(files.export(name, "--format mongo")).contains("\"ref\":\"edited\"");
+  }
+
+  @Test
+  void givenNoFieldForMongoTypes_thenAWarningNamesTheRemedy() {
+    String name = files.add("ref: String");
+    String file = "{\"ref\":{\"$oid\":\"aaaaaaaaaaaaaaaaaaaaaa02\"}}\n";
+    String remedy = "extend type " + name + " { _mongoTypes: JSON }";
+    assertThat(files.load(name, file, "--dry-run").ok().err()).contains("$oid", remedy);
+    files.cli.run(utf8(remedy), "client schema add -").ok();
+    files.load(name, file, "").ok();
+    assertThat(files.export(name, "--format mongo")).isEqualTo(file);
+  }
+
+  @Test
+  void givenKeysOfOtherTypes_thenTheyBecomeRelationsOrTheirRowsAreRejected() throws IOException {
+    String sdl =
+        """
+        type Team { no: Int @key staff: [Staff] }
+        type Desk @key(fields: ["site", "no"]) { site: String no: Int staff: [Staff] }
+        type Staff { name: String @key team: Team desk: Desk boss: Staff @primary }
+        """;
+    files.cli.run(utf8(sdl), "client schema add -").ok();
+    files
+        .load(
+            "Team",
+            IntStream.range(0, 1_100)
+                .mapToObj(n -> "\n" + n)
+                .collect(Collectors.joining("", "no", "")),
+            "")
+        .ok();
+    files.load("Desk", "site,no\nnorth,1\n", "").ok();
+
+    assertThat(
+            files
+                .load("Staff", "name,Team,boss\nbo,7,al\nal,1099,al\ncy,007,\ndi,5000,\n", "")
+                .error())
+        .contains("line 4: team_id: \"007\"", "line 5: team_id: \"5000\" is the no of no document");
+    files
+        .load("Staff", "{\"name\":\"bo\",\"desk\":{\"site\":\"north\",\"no\":1}}", "--upsert")
+        .ok();
+
+    assertThat(files.documents("Staff", "name team {no} desk {site} boss {name}"))
+        .containsExactly(
+            "{'boss':{'name':'al'},'desk':null,'name':'al','team':{'no':1099}}",
+            "{'boss':{'name':'al'},'desk':{'site':'north'},'name':'bo','team':{'no':7}}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{'n':3",
+        "{'n':3,}",
+        "{'n':3\n{'n':4}\n",
+        "{'n\n{'n':4}\n",
+        "oops\n{'n':4}",
+        "3",
+        "{'n':3},\n{'n':4}",
+        "{'n':'x'}"
+      })
+  void givenAFaultyLine_whenDocumentsAreCreated_thenThatLineIsNamed(String rest) {
+    byte[] file = utf8(("{'n':1}\n{'n':2}\n" + rest).replace('\'', '"'));
+    assertThat(
+            files.cli.run(file, "client collection create - --name " + files.add("n: Int")).error())
+        .containsPattern("(?i)line:? 3");
   }
 }

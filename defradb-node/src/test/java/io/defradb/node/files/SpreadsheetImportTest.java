@@ -308,4 +308,78 @@ class SpreadsheetImportTest {
     assertThat(files.load(name, PLAIN + "\"Eve,1,\n", "").error())
         .contains("after line 3", "not closed", "--quote none");
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        ",a,b/0,x y,1/1,z,2",
+        "'','a','b'/'1','x y',1/'2','z',2",
+        "'';'a';'b'/'1';'x y';1/'2';'z';2",
+        "'a' 'b'/'1' 'x y' 1/'2' 'z' 2",
+        "'a'\t'b'/'1'\t'x y'\t1/'2'\t'z'\t2",
+        "Unnamed: 0,a,b/0,x y,1/1,z,2"
+      })
+  void givenAHeaderOfPandasOrR_thenAllRowsAreStored(String lines) throws IOException {
+    for (String name : List.of(files.add("a: String b: Int"), files.newName())) {
+      files.load(name, lines.replace('/', '\n').replace('\'', '"'), "--create").ok();
+      assertThat(files.documents(name, "a b"))
+          .containsExactly("{'a':'x y','b':1}", "{'a':'z','b':2}");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        ",,boss/north,tea,Al/south,tea,Bo",
+        ",0,1/north,1,2/south,3,4",
+        ",n/north,/south,1"
+      })
+  void givenAnIndexWithNames_thenItsValuesAreKept(String lines) throws IOException {
+    String name = files.newName();
+    files.load(name, lines.replace('/', '\n'), "--create").ok();
+    assertThat(files.documents(name, "column1"))
+        .containsExactly("{'column1':'north'}", "{'column1':'south'}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Int,00420",
+    "Int,+4655501",
+    "Int,12E3",
+    "Int,555 123",
+    "Float,1.10",
+    "Float,1.125",
+    "Float,4.00638E+12",
+    "String @decimal,007",
+    "Boolean,NO",
+    "DateTime,20240102"
+  })
+  void givenACellWhoseMeaningCouldChange_thenItIsNamedInEveryColumn(String type, String cell) {
+    String notes =
+        files
+            .load(files.add("a: " + type + " b: " + type), "a,b\n" + cell + "," + cell, "")
+            .ok()
+            .err();
+    for (String column : List.of("column a", "column b")) {
+      assertThat(notes.lines())
+          .anyMatch(it -> it.contains(column) && it.contains(cell + "\" in line 2"));
+    }
+  }
+
+  @Test
+  void givenANotationThatAnotherColumnShows_thenTheGuessIsNamed() {
+    assertThat(
+            files
+                .load(files.newName(), "a;b;c;d\n2,5;1.200;13/01/2024;01/02/2024\n", "--create")
+                .ok()
+                .err())
+        .contains("column b, \"1.200\" in line 2", "column d, \"01/02/2024\" in line 2");
+  }
+
+  @Test
+  void givenAValueOutOfRange_thenTheReasonIsInPlainWords() {
+    assertThat(files.load(files.add("n: Int"), "n\n99999999999999999999\n", "").error())
+        .contains("line 2", "is not an integer of 64 bits")
+        .doesNotContain("strconv");
+  }
 }

@@ -1,7 +1,7 @@
 // Turns the rows of the filter form into GraphQL filters. A row is [field name, operator, text].
 
 import { isObject, parse, parseRelaxed } from '../api/json.js';
-import { isNumeric, toJson } from '../api/values.js';
+import { isDay, isNumeric, toJson } from '../api/values.js';
 
 /** The entry of the field list whose text is a whole filter. */
 export const WHOLE_FILTER = { name: '{}', type: 'Filter' };
@@ -62,7 +62,7 @@ function comparison(field, operator, text) {
     case 'has':
       return { _any: { _eq: parse(toJson({ ...field, type: field.type.replace(/\W/g, '') }, text)) } };
     default:
-      return field.type === 'DateTime' && /^\d{4}-\d\d-\d\d$/.test(text.trim()) ? comparisonWithDay(operator, text.trim()) : { [`_${operator}`]: parse(toJson(field, text)) };
+      return field.type === 'DateTime' && isDay(text.trim()) ? comparisonWithDay(operator, text.trim()) : { [`_${operator}`]: parse(toJson(field, text)) };
   }
 }
 

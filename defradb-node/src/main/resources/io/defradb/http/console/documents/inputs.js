@@ -6,7 +6,7 @@ import { button, checkbox, element, select } from '../ui/dom.js';
 import { openPicker } from './picker.js';
 import { valueView } from './value.js';
 
-const EXAMPLES = { DateTime: '2026-01-31T12:00:00Z', Blob: 'hexadecimal', JSON: '{"key": "value"}' };
+const EXAMPLES = { DateTime: '2026-01-31 or 2026-01-31T12:00:00Z', Blob: 'hexadecimal', JSON: '{"key": "value"}' };
 
 /** Browsers change carriage returns in inputs, and do not show other control characters. */
 const CONTROL_CHARACTERS = /[\0-\x08\x0b-\x1f]/;

@@ -1,8 +1,9 @@
-// Lists the collections, and adds new ones from SDL.
+// Lists the collections, and adds new ones from SDL or from a file.
 
 import { ask } from '../api/http.js';
+import { openCreation } from '../transfer/creation.js';
 import { address, go } from '../ui/address.js';
-import { badge, element, table } from '../ui/dom.js';
+import { badge, button, element, table } from '../ui/dom.js';
 import { shorten } from '../ui/format.js';
 import { card, empty, heading } from '../ui/layout.js';
 
@@ -14,7 +15,7 @@ export async function show(page, { collections }) {
     go();
   };
   page.append(
-    heading('Schema'),
+    heading('Schema', { actions: [button('Create from a file', openCreation, { id: 'from-file' })] }),
     card('Collections', collections.length ? table('Collections', ['name', 'fields', 'indexes', 'version'], collections.map(row)) : empty('This node has no collections yet.')),
     card('Add collections', element('form', { onsubmit }, sdl, element('button', { class: 'main' }, 'Add'))),
   );

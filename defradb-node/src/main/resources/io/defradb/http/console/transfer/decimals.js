@@ -3,7 +3,7 @@
 import { isNumeric } from '../api/values.js';
 
 const FRACTION = /^[+-]?\d*([.,])\d+(?:[eE][+-]?\d+)?$/;
-const MAYBE_THOUSANDS = /^[+-]?[1-9]\d{0,2}[.,]\d{3}$/;
+export const MAYBE_THOUSANDS = /^[+-]?[1-9]\d{0,2}[.,]\d{3}$/;
 
 /** `fields` maps columns to their fields. Throws if the numbers do not show one mark. */
 export function findDecimalMark(rows, fields) {

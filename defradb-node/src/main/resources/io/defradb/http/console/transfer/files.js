@@ -1,9 +1,12 @@
-// Reads a file of CSV, NDJSON or a JSON array as `{ columns, rows, delimiter }`; only CSV has a delimiter.
+// Reads a file of CSV, NDJSON or a JSON array as `{ columns, rows, delimiter, index }`.
+// Only CSV has a delimiter, and can have an index: the unnamed column in which pandas and R number the rows.
 // A row has its `place` in the file, and either `cells`, which are pairs of a column and a value, or a `problem`.
 
 import { isObject, parse } from '../api/json.js';
 import { loadLibraries } from '../ui/libraries.js';
 import { removeGuards } from './formulas.js';
+
+export const EXTENSIONS = '.csv,.tsv,.txt,.json,.ndjson,.jsonl';
 
 const FILE_BYTES_MAX = 50_000_000;
 const COLUMNS_MAX = 500;
@@ -34,22 +37,63 @@ function readJson(text) {
       const value = read();
       return isObject(value) ? { place, cells: Object.entries(value) } : { place, problem: 'This is not a JSON object.' };
     } catch (error) {
-      return { place, problem: error.message };
+      return { place, problem: error.message.replace(/ at position \d+.*/, '') }; // the position is not that in the file
     }
   };
   const rows = /^\s*\[/.test(text)
-    ? parse(text).map((value, i) => rowOf(`element ${i + 1}`, () => value))
+    ? elementsOf(text).map(([line, json], i) => rowOf(`line ${line}, element ${i + 1}`, () => parse(json)))
     : text.split('\n').flatMap((line, i) => (line.trim() ? [rowOf(`line ${i + 1}`, () => parse(line))] : []));
   const columns = new Set();
   rows.forEach(({ cells }) => cells?.forEach(([name]) => columns.add(name)));
   return { columns: [...columns], rows };
 }
 
-async function readCsv(text) {
+/** Splits a JSON array into pairs of a line and the text of an element, because the errors of JSON.parse need not have a place. */
+function elementsOf(text) {
+  const elements = [];
+  let [depth, line, start] = [0, 1, null];
+  for (const { 0: token, index } of text.matchAll(/"[^"\\\n]*(?:\\.[^"\\\n]*)*"|\w+|[\S\n]/g)) {
+    if (token === '\n') {
+      line++;
+    } else if (depth === 1 && (token === ',' || token === ']')) {
+      if (start) {
+        elements.push([start.line, text.slice(start.index, index)]);
+      }
+      start = null;
+      if (token === ']' && !text.slice(index + 1).trim()) {
+        return elements;
+      }
+      if (token === ']') {
+        break;
+      }
+    } else {
+      start ??= depth === 1 ? { line, index } : null;
+      depth += '[{'.includes(token) ? 1 : ']}'.includes(token) ? -1 : 0;
+      if (token === '"' || depth === 0) {
+        break;
+      }
+    }
+  }
+  throw new Error(`The file is not valid JSON, from line ${start?.line ?? line} on: its brackets or quotes do not match.`);
+}
+
+/** Returns whether R's `write.table` has left out the header's cell above the quoted names of the rows. */
+function lacksFirstName(text, delimiter) {
+  const [header, ...rows] = Papa.parse(text, { delimiter, preview: 100, skipEmptyLines: true }).data;
+  return /^".*"\r?\n"/.test(text) && rows.every((row) => row.length === header.length + 1) && rows.some((row) => row.at(-1))
+    && new Set(rows.map(([name]) => name)).size === rows.length && (header.length > 1 || rows[0][0] === '1');
+}
+
+function nameOf(cell, position) {
+  return cell.trim() || `column${position + 1}`;
+}
+
+async function readCsv(written) {
   await loadLibraries('papaparse.js');
-  const delimiter = /^[^\r\n]*?([,;\t])/.exec(text)?.[1] ?? ',';
+  const delimiter = /^"[^"\n]+"( "[^"\n]+")*\r?\n"[^"\n]*" [^\s,;]/.test(written) ? ' ' : /^[^\r\n]*?([,;\t])/.exec(written)?.[1] ?? ',';
+  const text = lacksFirstName(written, delimiter) ? `""${delimiter}${written}` : written;
   const rows = [];
-  let [columns, start, line] = [null, 0, 1];
+  let [columns, isFirstUnnamed, start, line] = [null, false, 0, 1];
   const step = ({ data, errors, meta }) => {
     const raw = text.slice(start, meta.cursor);
     const place = `line ${line}`;
@@ -64,9 +108,12 @@ async function readCsv(text) {
       throw new Error(`The file has different kinds of line breaks, at ${place}.`);
     }
     if (!columns) {
-      columns = data.map((name) => name.trim());
+      columns = data.map(nameOf);
+      isFirstUnnamed = ['', 'Unnamed: 0'].includes(data[0].trim());
     } else if (data.length !== columns.length) {
       rows.push({ place, problem: `The row has ${data.length} cells, and the header has ${columns.length}.` });
+    } else if (columns.length > 1 && data.every((cell, i) => nameOf(cell.replace(/^\uFEFF"(.*)"$/, '$1'), i) === columns[i])) {
+      rows.push({ place, problem: 'The row repeats the header.' });
     } else {
       try {
         const cells = cellsOf(data, raw, delimiter);
@@ -82,7 +129,9 @@ async function readCsv(text) {
   if (columns && new Set(columns).size < columns.length) {
     throw new Error('Two columns have the same name. The first row must name the columns.');
   }
-  return { columns, rows, delimiter };
+  const firsts = isFirstUnnamed ? rows.filter(({ cells }) => cells).map(({ cells }) => cells[0][1]) : [];
+  const hasIndex = isFirstUnnamed && new Set(firsts.filter((cell) => /^\d+$/.test(cell))).size === firsts.length;
+  return { columns, rows, delimiter, index: hasIndex ? columns[0] : null };
 }
 
 /**

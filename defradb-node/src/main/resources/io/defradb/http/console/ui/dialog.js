@@ -27,6 +27,7 @@ export function openDialog({ title, content, action, isDangerous, submit }) {
         throw error; // shown above the page
       }
       problem.textContent = error.message;
+      problem.scrollIntoView({ block: 'nearest' });
     } finally {
       confirm.ariaDisabled = null;
     }

@@ -12,6 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
 
 /** Imports and exports files. */
 interface TransferCases extends ConsoleCases {
@@ -72,6 +73,7 @@ interface TransferCases extends ConsoleCases {
         .anyMatch(text -> text.startsWith("line 5:") && text.contains("31.01.2026"))
         .anyMatch(text -> text.startsWith("line 6: The row has 2 cells"));
     page().expectAll("td[data-field=amount]", "1", "12.5");
+    page().expect("dialog .problem", "other values for the keys of some rows, such as line 8");
     page().picture("import");
     assertThat(page().audit()).isEmpty();
 
@@ -112,6 +114,131 @@ interface TransferCases extends ConsoleCases {
     assertThat(Shop.query(shop().node, "{Bin(order:{sku:ASC}){kg note sku}}").get("Bin"))
         .map(row -> row.get("sku") + " " + row.get("kg").asDouble() + " " + row.get("note"))
         .containsExactly("\"a\" 1.234 null", "\"b\" 3.0 \"\"");
+  }
+
+  @Test
+  default void givenAnImportedFile_whenRepeatedOrCorrected_thenTheUserChoosesAndNoRowIsDoubled()
+      throws Exception {
+    page().go("collections");
+    page().click("#from-file");
+    String text = ",item,unit price,zip,day\n0,tea,1.50,007,2026-01-31\n1,cake,2,123,2026-02-01\n";
+    Path file = Files.writeString(page().files.resolve("receipt.csv"), text);
+    page().see("dialog [type=file]").sendKeys(file.toString());
+    page()
+        .eventually(
+            () ->
+                assertThat(page().see("#proposal").getDomProperty("value"))
+                    .contains(
+                        "type Receipt",
+                        "unitPrice: String @decimal",
+                        "zip: String",
+                        "day: DateTime"));
+    page().click("dialog .main");
+    page().expect("#notes", "2026-01-31 in line 2 is read as midnight in UTC");
+    page().confirm();
+    page().expect("td[data-field=zip]", "007");
+
+    page().go("documents/Receipt?sort=item");
+    submit(file);
+    page().expect("dialog .problem", "already has 2 of the 2 rows");
+    assertThat(page().audit()).isEmpty();
+    page().choose("#repeats", "skip");
+    page().confirm();
+    page().expect("#notice", "0 stored, 2 existed already");
+
+    submit(Files.writeString(file, text.replace("123", "124") + "2,milk,3,9,\n"));
+    page().expect("dialog .problem", "already has 1 of the 3 rows");
+    page().choose("#repeats", "update");
+    page().click("dialog .main");
+    page().expect("dialog .problem", "Choose the columns that identify a row");
+    page().choose("#match", "item");
+
+    page().confirm();
+    page().expectAll("td[data-field=zip]", "124", "9", "007");
+
+    page().click("#export");
+    page().confirm();
+    Path export = page().files.resolve("Receipt.csv");
+    page().eventually(() -> assertThat(export).isNotEmptyFile());
+    submit(Files.writeString(file, Files.readString(export).replace("milk", "oat milk")));
+    page().expect("dialog .problem", "already has 1 row of this file with other values");
+    page().choose("#repeats", "update");
+    page().confirm();
+    page().expectAll("td[data-field=item]", "cake", "oat milk", "tea");
+  }
+
+  @Test
+  default void givenAnotherNotation_whenImported_thenEqualValuesAreFoundAndCodesAreNamed()
+      throws Exception {
+    shop()
+        .node
+        .addSchema(
+            "type Fare { code: String net: String @decimal at: DateTime rowID: String @generated }");
+    page().go("documents/Fare?sort=code");
+    Path file = page().files.resolve("fares.csv");
+    submit(Files.writeString(file, "code,net,at\n001,1.50,2026-01-01T01:00:00+01:00\n,2,\n"));
+    page().expect("#notice", "2 stored");
+
+    submit(Files.writeString(file, "code,net,at\n001,1.5,2026-01-01T00:00:00Z\n,7,\nb,1,\nb,2,\n"));
+    page().expect("dialog .problem", "already has 1 of the 4 rows");
+    page().choose("#repeats", "update");
+    page().choose("#match", "code");
+    page().click("dialog .main");
+    page().expect("#notice", "0 stored, 1 existed already, 3 rejected");
+    page().expect("#result", "line 3: code identifies the row, but has no value");
+    page().see("dialog .main").sendKeys(Keys.ESCAPE);
+
+    submit(Files.writeString(file, "code,net\n1,1.5\n"));
+    page().expect("dialog .problem", "code has 1 in line 2, but 001 is stored");
+    page().click("dialog .main");
+    page().expect("dialog .problem", "does not say whether it corrects them");
+    page().choose("#repeats", "append");
+    page().confirm();
+    page().expect("#notice", "1 stored");
+  }
+
+  @Test
+  default void givenKeysOfRelationsAndCodes_whenImported_thenRowsAreLinkedOrNamed()
+      throws Exception {
+    shop().node.addSchema("type Clerk { name: String @key room: Int boss: Clerk @primary }");
+    page().go("documents/Clerk?sort=name");
+    submit(
+        Files.writeString(
+            page().files.resolve("clerks.txt"),
+            "'name' 'room' 'boss'\n'1' 'bo' 1 'al'\n'2' 'al' 2 ''\n'3' 'cy' 007 ''\n'4' 'di' 4 'ed'\n"
+                .replace('\'', '"')));
+    page().expect("#notice", "2 stored, 0 existed already, 2 rejected");
+    page().expect("#result", "line 4: room would store \"007\" as a number");
+    page().expect("#result", "line 5: boss_id: \"ed\" is the name of no document of Clerk");
+    page().click("#codes");
+    page().click("dialog .main");
+    page().expectAll("td[data-field=room]", "2", "1", "7");
+
+    String boss =
+        Shop.query(shop().node, "{Clerk(order:{name:ASC}){_docID}}").at("/Clerk/0/_docID").asText();
+    page().go("documents/Clerk/" + boss);
+    page().click("main", "Delete");
+    page().expect("#referrers", "1 document of Clerk will refer to a deleted boss: bo");
+  }
+
+  @Test
+  default void givenAJsonArrayWithErrors_whenImported_thenTheirLinesAreNamed() throws Exception {
+    shop().node.addSchema("type Remark { text: String }");
+    page().go("documents/Remark");
+    submit(
+        Files.writeString(
+            page().files.resolve("remarks.json"), "[\n{\"text\":\"],\\\"\"},\n{\"text\":x}\n]"));
+    page().expect("#result", "1 stored");
+    page().expect("#result .problem", "line 3, element 2");
+    Path cut = Files.writeString(page().files.resolve("cut.json"), "[\n{},\n{\"text\":\"a\n{}]");
+    page().see("dialog [type=file]").sendKeys(cut.toString());
+    page().expect("dialog .problem", "from line 3 on");
+  }
+
+  private void submit(Path file) {
+    choose(file);
+    page().expect("dialog", "The file has");
+    page().click("dialog .main");
   }
 
   private void choose(Path file) {

@@ -1,0 +1,49 @@
+package io.defradb.cli.load;
+
+import io.defradb.cli.cell.JsonInput;
+import io.defradb.cli.rows.InputFile;
+import io.defradb.document.JsonText;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
+
+/** Stores the documents that rows have found in a temporary file, until the rows are read again. */
+final class PairedDocuments implements Closeable {
+  private final FileChannel file;
+
+  /** Maps a DocID to the offset and length of its JSON. */
+  private final DiskMap positions;
+
+  PairedDocuments(long expected) throws IOException {
+    this.positions = new DiskMap(2, expected);
+    this.file = InputFile.temporary();
+  }
+
+  /** Adds a document. All documents are added before the first is read. */
+  void add(StoredRow document) throws IOException {
+    ByteBuffer json = StandardCharsets.UTF_8.encode(JsonInput.print(document.fields()));
+    positions.put(Digest.ofDocId(document.docId()), file.position(), json.remaining());
+    while (json.hasRemaining()) {
+      file.write(json);
+    }
+  }
+
+  StoredRow get(Digest docId) throws IOException {
+    long[] at = positions.get(docId);
+    byte[] json = Channels.newInputStream(file.position(at[0])).readNBytes((int) at[1]);
+    Object fields = JsonText.parse(new String(json, StandardCharsets.UTF_8));
+    return new StoredRow(docId.docId(), (Map<?, ?>) Objects.requireNonNull(fields));
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (file) {
+      positions.close();
+    }
+  }
+}

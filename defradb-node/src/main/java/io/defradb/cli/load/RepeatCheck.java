@@ -1,0 +1,374 @@
+package io.defradb.cli.load;
+
+import io.defradb.cli.cell.Field;
+import io.defradb.cli.cell.MongoTypes;
+import io.defradb.cli.command.CommandException;
+import io.defradb.cli.rows.Notes;
+import io.defradb.cli.rows.Row;
+import io.defradb.cli.rows.RowSource;
+import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Compares a file with the stored documents before anything is written, and decides what becomes of
+ * each row. A row finds its document by an ID, or else by equal values. Equal values prove nothing,
+ * because two sales can be equal, so the user must decide about them.
+ */
+public final class RepeatCheck implements Closeable {
+  /** The action for a row. */
+  public sealed interface Action {}
+
+  /** The row is sent as a new document. The node still recognizes its key. */
+  public record Create(Draft row) implements Action {}
+
+  /** The row is already stored. */
+  public record Skip() implements Action {}
+
+  /** The row updates a document. */
+  public record Update(Draft row, String docId) implements Action {}
+
+  /** Ends the reason for a row whose key is stored with other values. */
+  public static final String UPSERT_HINT = "; --upsert updates the document";
+
+  private static final String REMEDIES =
+      "--match FIELD --upsert updates the rows that FIELD identifies and adds "
+          + "the others, --skip-existing adds only the rows that equal no document, "
+          + "and --append adds all rows";
+
+  private final FileSurvey.Result survey;
+  private final Target target;
+  private final RepeatChoices choices;
+
+  /** Whether the node compares the rows by their key, so that only edited keys must be found. */
+  private final boolean isByKey;
+
+  private final boolean keepsEqualRows;
+  private final List<String> compared;
+  private final List<Field> omitted;
+  private final IdentifiedRows identified;
+  private final EqualRows equal;
+  private final CorrectedColumn corrected;
+  private final RewrittenCodes codes;
+  private final Notes notes;
+
+  /** Whether the decision about a row needs the values of its document. */
+  private final boolean needsDocuments;
+
+  private final PairedDocuments documents;
+  private boolean hasRun;
+  private long identifiedRows;
+  private long changedRows;
+  private long changedDocuments;
+
+  /** Whether a document equals a row, but also has values for which the file has no column. */
+  private boolean hasPartialRows;
+
+  /** Prepares a check. Until it has run, every row counts as new. */
+  public RepeatCheck(FileSurvey.Result survey, RepeatChoices given, Notes notes)
+      throws IOException {
+    for (String name : given.match()) {
+      if (!survey.fields().contains(name)) {
+        throw new CommandException(
+            "--match names %s, but the file fills: %s"
+                .formatted(name, String.join(", ", survey.fields())));
+      }
+    }
+    this.survey = survey;
+    this.target = survey.target();
+    this.choices = given.forTarget(target);
+    this.notes = notes;
+    this.isByKey = target.hasNaturalKey() && choices.match().isEmpty();
+    this.keepsEqualRows = !target.generatedIdentity().isEmpty();
+    this.compared = isByKey ? target.key() : survey.contentFields();
+    this.omitted = target.fields().stream().filter(it -> !compared.contains(it.name())).toList();
+    this.identified = new IdentifiedRows(survey, choices.match());
+    this.equal = new EqualRows(survey.rows());
+    this.corrected = new CorrectedColumn(compared);
+    this.codes = new RewrittenCodes(survey, choices.match());
+    this.needsDocuments =
+        target.fields().contains(MongoTypes.FIELD)
+            || (!target.key().isEmpty() && (choices.isDryRun() || survey.indexField() != null));
+    this.documents = new PairedDocuments(needsDocuments ? survey.rows() : 0);
+  }
+
+  /** Returns false if the node's comparison by key is sufficient. */
+  public boolean isNeeded() {
+    return !isByKey
+        || survey.docIdColumn() != null
+        || needsDocuments
+        || !survey.codeFields().isEmpty();
+  }
+
+  /**
+   * Returns whether {@code --match} identifies the rows, so that they must differ from each other.
+   */
+  public boolean isByMatch() {
+    return !choices.match().isEmpty();
+  }
+
+  /** Returns whether the rows were compared with the documents. */
+  public boolean hasRun() {
+    return hasRun;
+  }
+
+  /** Reads the file and the collection. */
+  public void run(RowSource source, DocumentMaker maker, StoredRows stored)
+      throws IOException, InterruptedException {
+    source.read(row -> addRow(row, maker));
+    stored.read(target.name(), this::addDocument);
+    codes.report(notes);
+    if (survey.indexField() != null && identifiedRows + equal.pairs() > 0) {
+      notes.print(
+          ("The unnamed column %1$s counts as row numbers, and is not compared. If it has"
+                  + " values, write the name %1$s into the header.")
+              .formatted(survey.indexField()));
+    }
+    hasRun = true;
+  }
+
+  private void addRow(Row row, DocumentMaker maker) throws IOException {
+    Draft draft;
+    try {
+      draft = maker.make(row);
+      requireMatchValues(draft);
+    } catch (DefraException invalid) {
+      return; // the pass that stores the rows reports it
+    }
+    codes.addRow(draft, row.line());
+    Digest values = digest(draft::value);
+    identified.addRow(draft, values, isAnonymous(draft));
+    if (isAnonymous(draft)) {
+      equal.addRow(values);
+      corrected.addRow(target.normalized(draft::value));
+    }
+  }
+
+  private Digest digest(Function<String, Value> values) {
+    return Digest.of(compared, target.normalized(values));
+  }
+
+  private void requireMatchValues(Draft row) {
+    for (String name : choices.match()) {
+      Value value = row.value(name);
+      if (value.isNull() || value.equals(new Value.Text("")) || row.generated().containsKey(name)) {
+        throw new CommandException("the field " + name + " of --match has no value");
+      }
+    }
+  }
+
+  /** Returns whether no field of a row says that it differs from an equal document. */
+  private boolean isAnonymous(Draft row) {
+    return !isByKey && choices.match().isEmpty() && (!keepsEqualRows || !row.generated().isEmpty());
+  }
+
+  private void addDocument(StoredRow document) throws IOException {
+    Function<String, Value> stored = document.values(target);
+    codes.addDocument(stored);
+    Digest values = digest(stored);
+    IdentifiedRows.Pair pair = identified.addDocument(document.docId(), stored, values);
+    if (pair != null) {
+      count(pair);
+      if (needsDocuments) {
+        documents.add(document);
+      }
+    } else if (equal.addDocument(values)) {
+      hasPartialRows |=
+          omitted.stream().anyMatch(it -> !stored.apply(it.name()).equals(it.initialValue()));
+    } else if (equal.unpairedRows() > 0) {
+      corrected.addDocument(target.normalized(stored));
+    }
+  }
+
+  private void count(IdentifiedRows.Pair pair) throws IOException {
+    if (pair.documents() > 1) {
+      return;
+    }
+    identifiedRows++;
+    if (pair.isAnonymous()) {
+      equal.removeRow(pair.values());
+    }
+    if (!pair.isEqual() && pair.kind() == IdentifiedRows.Kind.ORIGIN) {
+      changedDocuments++;
+    } else if (!pair.isEqual() && pair.isUnique() && !isLeftToNode(pair)) {
+      changedRows++;
+    }
+  }
+
+  /** Returns whether the pair has the same key, by which the node compares or updates it. */
+  private boolean isLeftToNode(IdentifiedRows.Pair pair) {
+    return !target.key().isEmpty()
+        && choices.match().isEmpty()
+        && pair.kind() == IdentifiedRows.Kind.FIELDS;
+  }
+
+  /** Throws an error that names the flags which decide, if rows could be doubled or overwritten. */
+  public void requireDecided() {
+    if (isByKey) {
+      return;
+    }
+    boolean canUpdate =
+        !target.key().isEmpty()
+            || !choices.match().isEmpty()
+            || survey.hasIds()
+            || identifiedRows == survey.rows();
+    if (choices.isUpsert() && !canUpdate && !(keepsEqualRows && identifiedRows > 0)) {
+      throw new CommandException(
+          "--upsert needs a collection with a @key, an export with its IDs, or "
+              + "--match with the fields that identify a row");
+    }
+    if (!choices.isSkipping()) {
+      requireNoRepeats();
+    } else if (keepsEqualRows && equal.unpairedRows() > 0) {
+      notes.print(
+          ("Rows that equal no document are added (%s), including any whose documents "
+                  + "were deleted.")
+              .formatted(equal.unpairedRows()));
+    }
+    if (changedDocuments > 0 && !choices.isUpsert()) {
+      notes.print(
+          ("Documents that have changed since their import stay as they are (%s); "
+                  + "--upsert overwrites them.")
+              .formatted(changedDocuments));
+    }
+    if (equal.unpairedRows() > 0 && equal.unpairedDocuments() > 0) {
+      notes.print(
+          ("%s already has documents that are not in this file (%s). They stay, and "
+                  + "the new rows (%s) are added; --match FIELD --upsert would update "
+                  + "documents instead.")
+              .formatted(target.name(), equal.unpairedDocuments(), equal.unpairedRows()));
+    }
+  }
+
+  private void requireNoRepeats() {
+    if (changedRows > 0 && !choices.isUpsert()) {
+      throw question(
+          changedRows + " of the " + survey.rows() + " rows with other values",
+          "--upsert updates their documents, and --skip-existing leaves them as they are");
+    }
+    if (survey.hasIds() && identifiedRows > 0 && keepsEqualRows && equal.pairs() > 0) {
+      throw question(
+          equal.pairs() + " of the rows without an ID",
+          "--upsert --skip-existing skips these rows, updates the edited ones, and adds "
+              + "the others. A new export has the IDs of all rows");
+    }
+    long known = identifiedRows + equal.pairs();
+    // Without generated IDs, equal rows are one document, but a corrected row would be another.
+    boolean seemsCorrected =
+        !keepsEqualRows
+            && !survey.hasIds()
+            && equal.unpairedRows() > 0
+            && equal.unpairedDocuments() > 0
+            && equal.unpairedDocuments() <= known;
+    if (seemsCorrected || (equal.pairs() > 0 && (keepsEqualRows || hasPartialRows))) {
+      throw question(known + " of the " + survey.rows() + " rows", REMEDIES);
+    }
+    String column = corrected.find(target);
+    if (column != null && equal.unpairedRows() > known) {
+      throw question("documents that differ from the rows only in " + column, REMEDIES);
+    }
+  }
+
+  private CommandException question(String finding, String remedies) {
+    return new CommandException(
+        target.name() + " already has " + finding + ", so nothing was stored: " + remedies);
+  }
+
+  /** Decides about the next row. Throws a {@code DefraException} if it must be rejected. */
+  public Action decide(Draft draft, String place) throws IOException {
+    requireMatchValues(draft);
+    if (!hasRun) {
+      return new Create(draft);
+    }
+    IdentifiedRows.Pair pair = identified.find(draft);
+    if (pair == null) {
+      return isAnonymous(draft) && equal.take(digest(draft::value))
+          ? new Skip()
+          : new Create(draft);
+    }
+    if (isLeftToNode(pair) || (isByKey && pair.isEqual() && pair.isUnique())) {
+      return needsDocuments ? decideByKey(draft, place, stored(pair)) : new Create(draft);
+    }
+    if (isByKey && !pair.isUnique()) {
+      return new Create(draft);
+    }
+    if (isByKey) {
+      throw new CommandException(
+          "the document with this _docID has another key, which cannot be changed: "
+              + "empty the _docID to add a document");
+    }
+    if (!pair.isUnique()) {
+      throw new CommandException(
+          "several %s have this %s, so the row's document is unclear"
+              .formatted(pair.rows() > 1 ? "rows" : "documents", identified.name(pair.kind())));
+    }
+    Draft row = needsDocuments ? keepMongoFields(draft, place, stored(pair)) : draft;
+    return pair.isEqual() || !choices.isUpsert()
+        ? new Skip()
+        : new Update(row, pair.docId().docId());
+  }
+
+  private Function<String, Value> stored(IdentifiedRows.Pair pair) throws IOException {
+    return documents.get(pair.docId()).values(target);
+  }
+
+  /** Prepares a row for the node's comparison, or predicts its result in a dry run. */
+  private Action decideByKey(Draft draft, String place, Function<String, Value> stored) {
+    Draft row = keepMongoFields(draft, place, stored);
+    if (choices.isUpsert()) {
+      return new Create(row);
+    }
+    String index = survey.indexField();
+    if (index != null) {
+      row = row.with(index, stored.apply(index));
+    }
+    if (!choices.isDryRun()) {
+      return new Create(row);
+    }
+    List<String> different = row.differences(stored);
+    if (different.isEmpty() || choices.isSkipping()) {
+      return new Skip();
+    }
+    throw new CommandException(
+        "the document with this key differs in " + String.join(", ", different) + UPSERT_HINT);
+  }
+
+  /** Keeps the types of the fields that a row from MongoDB lacks, and names these fields. */
+  private Draft keepMongoFields(Draft row, String place, Function<String, Value> stored) {
+    if (!target.fields().contains(MongoTypes.FIELD)) {
+      return row;
+    }
+    String types = MongoTypes.FIELD.name();
+    for (Field field : target.fields()) {
+      String name = field.name();
+      boolean isLacking =
+          !row.given().containsKey(name)
+              && !name.equals(types)
+              && !target.generated().contains(name);
+      if (isLacking
+          && !stored.apply(name).equals(field.initialValue())
+          && notes.isNew("lacks " + name)) {
+        notes.print(
+            ("Warning: documents keep the field %s although their rows lack it, as in %s; "
+                    + "a null with --upsert removes the value.")
+                .formatted(name, place));
+      }
+    }
+    return survey.keepsMongoTypes()
+        ? row.with(
+            types, MongoTypes.merge(row.value(types), stored.apply(types), row.given().keySet()))
+        : row;
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (identified;
+        codes;
+        documents) {
+      equal.close();
+    }
+  }
+}
