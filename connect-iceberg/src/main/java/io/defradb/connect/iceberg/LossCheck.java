@@ -4,6 +4,7 @@ import io.defradb.connect.consumer.Broker;
 import io.defradb.connect.consumer.Compaction;
 import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.consumer.TopicLog;
+import io.defradb.connect.iceberg.event.ChangeEvents;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
 import io.defradb.connect.iceberg.table.Batch;
 import io.defradb.connect.iceberg.table.CurrentStateTable;
@@ -19,6 +20,7 @@ import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ final class LossCheck {
   private final Broker broker;
   private final Compaction compaction;
   private final boolean isLossFatal;
+  private final boolean isOldTopicFatal;
   private final Retries queries;
   private final Map<Integer, Long> beginnings = new HashMap<>();
 
@@ -55,6 +58,12 @@ final class LossCheck {
 
   /** Whether the table had read nothing when partitions were last opened. */
   private boolean isTableNew;
+
+  /**
+   * Tombstones that may have expired before the table exists. They matter only once it has a row,
+   * and until then it could not store that the loss was accepted.
+   */
+  private @Nullable String earlyLoss;
 
   LossCheck(
       String topic,
@@ -70,6 +79,7 @@ final class LossCheck {
     this.broker = broker;
     this.compaction = new Compaction(topic, broker.endsOf(topic), LOG::warn);
     this.isLossFatal = settings.isLossFatal();
+    this.isOldTopicFatal = settings.isOldTopicFatal();
     this.queries =
         new Retries(
             "Asking the broker for deleted records (see iceberg.kafka.*)",
@@ -122,10 +132,19 @@ final class LossCheck {
    * Returns the time before which a partition has lost no tombstone. A partition that the table has
    * never opened is newer than the others, and can have the deletes of their documents.
    */
-  static long readMillis(CurrentStateTable.Progress stored, int partition) {
+  long readMillis(CurrentStateTable.Progress stored, int partition) {
     Map<Integer, Long> times = stored.readMillis();
     return times.getOrDefault(
-        partition, times.values().stream().min(Long::compare).orElse(System.currentTimeMillis()));
+        partition, times.values().stream().min(Long::compare).orElse(newTableMillis()));
+  }
+
+  /**
+   * Returns the read time of a new table. The compaction that starts a tombstone's time also
+   * removes the document's earlier records, but not those in other partitions, or those that only
+   * the end of a snapshot has removed.
+   */
+  private long newTableMillis() {
+    return isOldTopicFatal ? 0 : System.currentTimeMillis();
   }
 
   /** Returns the failure for a partition that continues before the table's offset. */
@@ -149,9 +168,7 @@ final class LossCheck {
     beginnings.clear();
     for (int partition : batch.starts().keySet()) {
       if (isTableNew && batch.next(partition) == 0) {
-        // The compaction that starts a tombstone's time also removes the document's earlier
-        // records.
-        batch.markRead(partition, System.currentTimeMillis());
+        batch.markRead(partition, newTableMillis());
       }
     }
   }
@@ -170,6 +187,14 @@ final class LossCheck {
       return false;
     }
     trimmed.remove(partition);
+    if (isTableNew && offset == 0 && ChangeEvents.isUpdate(record)) {
+      LOG.warn(
+          "{}-{} begins with an update. Unless the partition was added later, the table {} lacks"
+              + " documents until the source sends a new snapshot",
+          topic,
+          partition,
+          name);
+    }
     if (record.timestamp() != null) {
       long now = System.currentTimeMillis();
       batch.markRead(partition, record.timestamp());
@@ -212,7 +237,13 @@ final class LossCheck {
     long now = System.currentTimeMillis();
     Optional<String> loss = compaction.findLoss(partition, offset - first, read, now);
     if (loss.isPresent()) {
-      reportLoss("The table " + name + " may lack records: " + loss.get());
+      String text = "The table " + name + " may lack records: " + loss.get();
+      if (isOldTopicFatal && isTableNew) {
+        earlyLoss = text;
+        batch.force();
+      } else {
+        reportLoss(text);
+      }
       batch.markRead(partition, now);
     }
   }
@@ -308,6 +339,13 @@ final class LossCheck {
     }
   }
 
+  /** Reports an early loss once the table exists. */
+  void checkBeforeCommit() {
+    if (earlyLoss != null && table.exists()) {
+      reportLoss(earlyLoss);
+    }
+  }
+
   /**
    * Adds the transaction markers at the ends of partitions to the batch. Connect does not deliver
    * them, and a marker that retention has deleted cannot be told from a lost record.
@@ -332,6 +370,11 @@ final class LossCheck {
         batch.advance(partition, next + 1);
       }
     }
+  }
+
+  /** Returns whether the next owner of a partition would take an old read time for a loss. */
+  boolean needsReadTimes() {
+    return compaction.isEnabled();
   }
 
   /** Fails if the topic was created again. A running consumer skips its first records. */

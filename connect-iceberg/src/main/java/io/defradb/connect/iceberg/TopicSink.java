@@ -79,8 +79,7 @@ final class TopicSink {
           for (TopicPartition partition : partitions) {
             long start = stored.offsets().getOrDefault(partition.partition(), 0L);
             batch.open(partition.partition(), start);
-            batch.markRead(
-                partition.partition(), LossCheck.readMillis(stored, partition.partition()));
+            batch.markRead(partition.partition(), losses.readMillis(stored, partition.partition()));
             starts.put(partition, start);
             if (start > 0) {
               resumed.add(partition.partition());
@@ -179,6 +178,7 @@ final class TopicSink {
   }
 
   private boolean write(BooleanSupplier hasTime) throws IOException {
+    losses.checkBeforeCommit();
     losses.passMarkersBeforeCommit();
     return table.write(batch, hasTime);
   }
@@ -209,6 +209,10 @@ final class TopicSink {
 
   /** Ends partitions after one attempt to commit, which spares their next owner the work. */
   void close(List<TopicPartition> partitions) {
+    if (losses.needsReadTimes()) {
+      batch.force();
+      noteChange();
+    }
     try {
       commit(() -> false);
     } catch (ConnectException e) {

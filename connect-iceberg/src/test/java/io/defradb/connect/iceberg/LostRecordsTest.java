@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -209,6 +210,67 @@ class LostRecordsTest extends LakeFixture {
 
     assertThatThrownBy(() -> running.maintain(() -> true)).hasMessageContaining("created again");
     assertThat(lake.users()).containsExactly("b Bob 1", "d Dan 1");
+  }
+
+  @Test
+  void givenANewTableThatMustFailOnAnOldTopic_whenADeleteHasExpired_thenEveryStartFails() {
+    lake.settings.put("iceberg.fail-on-old-compacted-topic", "true");
+    topic.fixedPartition = 0;
+    topic.put("b", "Bob", 1);
+    expireDeleteInOtherPartition();
+    topic.put("a", "Ann", 1);
+    deliver(open(0));
+
+    assertThatThrownBy(this::write).hasMessageContaining("may have expired unread");
+    assertThatThrownBy(this::write).hasMessageContaining("may have expired unread");
+  }
+
+  @Test
+  void givenANewTableThatMustFailOnAnOldTopic_whenNoRecordIsMissing_thenItIsWritten()
+      throws IOException {
+    lake.settings.put("iceberg.fail-on-old-compacted-topic", "true");
+    topic.put("a", "Ann", 1);
+
+    write();
+
+    assertThat(lake.users()).containsExactly("a Ann 1");
+  }
+
+  @Test
+  void givenAnOldTopicWithoutDocuments_thenOnlyItsFirstDocumentFailsTheTask() {
+    lake.settings.put("iceberg.fail-on-old-compacted-topic", "true");
+    expireDeleteInOtherPartition();
+    TopicSink sink = write();
+
+    topic.fixedPartition = 0;
+    topic.put("a", "Ann", 1);
+
+    assertThatThrownBy(() -> deliver(sink)).hasMessageContaining("is read from its beginning");
+  }
+
+  @Test
+  void givenTheKeysOfStringConverter_whenOnlyATombstoneIsLeft_thenItDeletesItsRow()
+      throws IOException {
+    topic.put("b", "Bob", 1);
+    write();
+
+    topic
+        .partitions
+        .get(0)
+        .add(
+            new SinkRecord(
+                topic.name,
+                0,
+                null,
+                "Struct{docID=b}",
+                null,
+                null,
+                1,
+                topic.millis,
+                TimestampType.CREATE_TIME));
+    write();
+
+    assertThat(lake.users()).isEmpty();
   }
 
   private void endTransaction() {

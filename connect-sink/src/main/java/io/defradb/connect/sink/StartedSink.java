@@ -253,6 +253,8 @@ final class StartedSink implements AutoCloseable {
     metrics.taken(delivery.values().stream().mapToInt(List::size).sum());
     delivery.forEach((partition, pending) -> warnOfGap(partition, pending.get(0).offset()));
     delivery.keySet().forEach(AssignedPartition::accepted);
+    delivery.forEach(
+        (partition, pending) -> pending.forEach(it -> warnOfGap(partition, it.offset())));
     delivery.forEach(this::queue);
     writers.flush();
     // A failed delivery is repeated, and records from after a seek would be skipped in it.
@@ -265,7 +267,7 @@ final class StartedSink implements AutoCloseable {
     long gap = partition.gapBefore(first);
     if (gap > 0) {
       LOG.warn(
-          "{} continues at offset {} instead of {}. Unless compaction or transactions have left this"
+          "{} continues at offset {} instead of {}. Unless compaction, transactions or filters have left this"
               + " gap, retention has deleted records that the node lacks: send the current rows again",
           partition.id(),
           first,

@@ -67,6 +67,18 @@ final class CollectionMonitor {
     if (settings.format() == OutputFormat.COMMIT) {
       planned.collections().forEach(CollectionMonitor::warnOfProtectedCommits);
     }
+    if (!settings.group().isEmpty()) {
+      planned.collections().forEach(CollectionMonitor::warnOfSharedKeys);
+    }
+  }
+
+  /** Warns of keys that several groups can create, because their documents then share a row. */
+  private static void warnOfSharedKeys(String name, CollectionState state) {
+    if (state.hasKey()) {
+      LOG.warn(
+          "{} has a key, and is read from several groups. Equal keys in two groups share one row in copies, which a delete in either group removes. Make the site a part of the key, or give each group its own topic.prefix",
+          name);
+    }
   }
 
   private static void warnOfProtectedCommits(String collection, CollectionState state) {
@@ -236,7 +248,7 @@ final class CollectionMonitor {
     }
     if (view.hasChangedFields()) {
       LOG.warn(
-          "The field lists or masks of {}, or its skipped operations or origins, have changed. Copies keep the former fields and lack the skipped changes, until you reset the offsets",
+          "The field lists or masks of {}, its skipped operations or origins, its topic or its key converter have changed. Copies keep the former fields and lack the changes that were skipped or sent elsewhere, until you reset the offsets",
           partition);
     }
     return view.withFieldsOf(current);

@@ -33,6 +33,7 @@ record CollectionState(
     boolean evicts,
     boolean hidesDocuments,
     boolean hidesFields,
+    boolean hasKey,
     Revision revision,
     View view,
     Set<SourcePartition> published,
@@ -44,6 +45,7 @@ record CollectionState(
           true,
           false,
           true,
+          false,
           false,
           Revision.UNKNOWN,
           View.UNKNOWN,
@@ -69,12 +71,13 @@ record CollectionState(
             || all.stream().anyMatch(it -> it.path("evicted").asBoolean()),
         json.path("hidesDocuments").asBoolean(true),
         json.path("hidesFields").asBoolean(),
+        json.path("hasKey").asBoolean(),
         removals.isEmpty()
             ? Revision.UNKNOWN
             : new Revision(
                 removals,
                 json.path("versionSwitches").asText(),
-                json.path("fields").asInt(),
+                Revision.digests(json.path("fields").valueStream().map(JsonNode::asText)),
                 false),
         view(settings, collection, json.path("reader").asText()),
         partitions(isFiltered ? own : all, settings, collection),
@@ -120,7 +123,9 @@ record CollectionState(
             + sorted(filter.fieldsExcluded())
             + sorted(masks)
             + sorted(filter.skippedOps())
-            + sorted(filter.origins()));
+            + sorted(filter.origins())
+            + settings.topic(collection)
+            + settings.omissions().addressing());
   }
 
   private static String sorted(Collection<String> texts) {

@@ -150,6 +150,11 @@ final class ProgressReporter {
               .min()
               .orElse(feed.newest());
     }
-    return feedRetention.renew(feed.id(), committed.values(), unsentSeq, report);
+    // A node that was copied back rejects a position beyond its end, and the report with it.
+    List<SourceOffset> valid =
+        committed.values().stream()
+            .filter(it -> !ResumePlan.isSuperseded(it, derivedFeeds))
+            .toList();
+    return feedRetention.renew(feed.id(), valid, unsentSeq, report);
   }
 }

@@ -62,8 +62,54 @@ record RestoredFeed(String id, Map<String, Long> origins) {
     return isSwitched
             && !isCovered
             && origins.values().stream().anyMatch(end -> translated.lastSeq() <= end)
-        ? translated.with(translated.lineage().with(Revision.OUTDATED))
+        ? outdated(translated)
         : translated;
+  }
+
+  /**
+   * Accounts for the changes that a killed task has published after its last stored offsets. If the
+   * node is known to have lost any entry that such a task could read, all moved offsets are
+   * outdated.
+   *
+   * @param first the feed as this task has first seen it
+   * @param assumesLoss whether the offsets are also outdated if the task cannot know
+   */
+  Map<SourcePartition, SourceOffset> afterUnstoredOffsets(
+      Map<SourcePartition, SourceOffset> stored,
+      Map<SourcePartition, SourceOffset> translated,
+      ResumePlan.Feed first,
+      boolean assumesLoss) {
+    boolean hasStartedLater = !continues(first.id());
+    boolean hasLostEntries =
+        hasStartedLater
+            ? assumesLoss
+                || stored.values().stream().anyMatch(at -> lacks(at.feedId(), at.lastSeq()))
+            : lacks(first.id(), first.newest());
+    Map<SourcePartition, SourceOffset> offsets = new HashMap<>(translated);
+    translated.forEach(
+        (partition, at) -> {
+          boolean isMoved =
+              at.feedId().equals(id) && continues(stored.getOrDefault(partition, at).feedId());
+          if (isMoved && hasLostEntries) {
+            offsets.put(partition, outdated(at));
+          } else if (isMoved && hasStartedLater) {
+            LOG.warn(
+                "The offset of {} is from before the node was restored. If the worker has crashed between"
+                    + " the backup and the restore, Kafka may have changes that the node has lost."
+                    + " Delete the source's offsets in that case, so that a new snapshot corrects them."
+                    + " With snapshot.after.restore=when_unsure, the source does that itself",
+                partition);
+          }
+        });
+    return offsets;
+  }
+
+  private boolean lacks(String feedId, long seq) {
+    return seq > origins.getOrDefault(feedId, Long.MAX_VALUE);
+  }
+
+  private static SourceOffset outdated(SourceOffset offset) {
+    return offset.with(offset.lineage().with(Revision.OUTDATED));
   }
 
   private SourceOffset translate(
@@ -86,7 +132,6 @@ record RestoredFeed(String id, Map<String, Long> origins) {
         end,
         partition,
         offset.lastSeq());
-    SourceOffset moved = offset.translated(id, seq -> Math.min(seq, end));
-    return moved.with(moved.lineage().with(Revision.OUTDATED));
+    return outdated(offset.translated(id, seq -> Math.min(seq, end)));
   }
 }

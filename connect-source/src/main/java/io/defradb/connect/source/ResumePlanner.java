@@ -8,6 +8,7 @@ import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.offset.View;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
+import io.defradb.connect.source.settings.WorkerFile;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Instant;
@@ -18,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -46,6 +48,7 @@ final class ResumePlanner {
   private final Consumer<DefraClient> onHubChosen;
   private DefraClient client;
   private ResumePlan.Feed feed = new ResumePlan.Feed("", 0, 0);
+  private ResumePlan.@Nullable Feed firstFeed;
   private DerivedFeeds derivedFeeds = DerivedFeeds.NONE;
 
   /** The derived ID that replaces a rejected one, if the node still has that feed. */
@@ -133,6 +136,13 @@ final class ResumePlanner {
     Map<SourcePartition, SourceOffset> latest = failover == null ? stored : failover.latest(stored);
     Map<SourcePartition, SourceOffset> translated =
         failover == null ? translateAtNode(stored) : translateAtHub(failover, latest, stored);
+    firstFeed = Objects.requireNonNullElse(firstFeed, feed);
+    if (!WorkerFile.sendsExactlyOnce()) {
+      translated =
+          feed.restored()
+              .afterUnstoredOffsets(
+                  stored, translated, firstFeed, settings.start().isRepeatedWhenUnsure());
+    }
     Map<SourcePartition, SourceOffset> resumed = offsets.of(translated, stored, feed);
     metrics.streaming().connected();
     if (failover != null && !isReadAgain) {
@@ -195,6 +205,12 @@ final class ResumePlanner {
       LOG.warn(
           "The offsets of {} were reset or altered, so it cannot tell whether the node is an older copy. If you have copied the node's files back, stop it and run defradb renew-feed, or consumers ignore its new changes",
           settings.name());
+      if (published.stream()
+          .anyMatch(it -> !settings.eventFormat().keys().of(it.collection()).isEmpty())) {
+        LOG.warn(
+            "{} has message.key.columns, so copies keep the former keys of the changes that it has not sent",
+            settings.name());
+      }
     }
   }
 
@@ -216,7 +232,7 @@ final class ResumePlanner {
         && !feed.collections().isEmpty()
         && resumed.stream().anyMatch(offset -> offset.lineage().view().equals(View.UNKNOWN))) {
       LOG.warn(
-          "The offsets of {} are from an earlier release or were altered, so they do not show its former filter and identity. If you have changed those since a collection's last event, reset the offsets, or copies stay out of date",
+          "The offsets of {} are from an earlier release or were altered, so they do not show its former filter and identity. If you have changed those since a collection's last event, reset the offsets, or copies stay out of date. Also reset them if you have moved them back behind a repeated snapshot in a compacted topic, or copies can lose rows",
           settings.name());
     }
   }

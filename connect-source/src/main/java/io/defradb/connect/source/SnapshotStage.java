@@ -3,6 +3,7 @@ package io.defradb.connect.source;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.connect.source.metrics.SourceMetrics;
+import io.defradb.connect.source.offset.Revision;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.EventMapper;
@@ -133,7 +134,18 @@ final class SnapshotStage implements AutoCloseable {
       SourcePartition partition,
       SourceOffset.Streaming at,
       boolean hasDeletes) {
-    add(new RemovalReplay(lines(partition), mapper(feed), at, hasDeletes));
+    long sweptAt = at.lineage().sweptAt();
+    // Compaction lets repeated events replace the records of a snapshot, whose end would then
+    // remove their rows. So that end is withdrawn, and the snapshot follows the events again.
+    boolean isWithdrawn =
+        at.seq() < sweptAt && SnapshotMarkers.areSent(settings, partition.collection());
+    add(
+        new RemovalReplay(
+            lines(partition),
+            mapper(feed),
+            isWithdrawn ? at.with(at.lineage().with(Revision.OUTDATED)) : at,
+            hasDeletes,
+            isWithdrawn ? markers(feed) : null));
   }
 
   private void add(PartitionRead read) {
@@ -212,9 +224,10 @@ final class SnapshotStage implements AutoCloseable {
       Ending ending = Objects.requireNonNull(endings.remove(partition));
       SourceOffset.Mark mark =
           ending.mark().completeIf(canBeComplete(current, partition, ending.offset()));
-      records.addAll(markers(feed).end(partition, mark, ending.offset()));
+      SourceOffset.Streaming end = ending.offset().with(ending.offset().lineage().after(mark));
+      records.addAll(markers(feed).end(partition, mark, end));
       acknowledgements.forget(partition);
-      finish(partition, ending.offset());
+      finish(partition, end);
     }
     return records;
   }

@@ -1,6 +1,5 @@
 package io.defradb.connect.source;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.jmx.BeanNames;
@@ -181,21 +180,6 @@ final class SourceParts implements AutoCloseable {
   /** Returns the client of the node or hub that is being read. */
   DefraClient client() {
     return client;
-  }
-
-  /** Warns of keys that several groups can create, because their documents then share a row. */
-  void warnOfSharedKeys() throws InterruptedException {
-    if (settings.group().isEmpty()) {
-      return;
-    }
-    for (JsonNode collection : client.call("GET", "/collections", null)) {
-      String name = collection.at("/schema/Name").asText();
-      if (settings.collections().contains(name) && !collection.at("/version/Key").isEmpty()) {
-        LOG.warn(
-            "{} has a key, and is read from several groups. Equal keys in two groups share one row in copies, which a delete in either group removes. Make the site a part of the key, or give each group its own topic.prefix",
-            name);
-      }
-    }
   }
 
   /** Finds the collections whose times or null lists change, also in events before this start. */

@@ -253,7 +253,7 @@ final class StartedSource implements AutoCloseable {
     parts.mapper.setFeedPartial(parts.planner.feed().isPartial());
     if (decision instanceof ResumePlanner.Resume resume) {
       parts.noteFieldLosses();
-      parts.warnOfSharedKeys();
+
       parts.monitor.reset(parts.planner.feed());
       parts.reporter.restart(parts.client(), resume.plan().derivedFeeds());
       resume(resume.plan());

@@ -557,6 +557,7 @@ class StreamingTaskTest {
     goOnAt(at(9), A);
 
     assertThat(ends(read(Map.of("collection.include.list", "A"), all -> !ends(all).isEmpty())))
+        .hasSize(2)
         .containsOnly("feed=f seq=11 shard=0/1 continues= complete=true sole=true");
   }
 

@@ -35,6 +35,12 @@ final class CollectionFiles {
     return "sweep-" + UUID.randomUUID() + ".parquet";
   }
 
+  static long countSweeps(Path collection) throws IOException {
+    return Lake.files(collection).stream()
+        .filter(file -> SWEEP.matcher(file.getFileName().toString()).matches())
+        .count();
+  }
+
   /** Returns whether the writer has made a Parquet file of that name. */
   static boolean isOwn(Path file) {
     String name = file.getFileName().toString();

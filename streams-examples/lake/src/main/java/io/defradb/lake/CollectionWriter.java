@@ -43,6 +43,7 @@ final class CollectionWriter implements AutoCloseable {
   private WriterState stored;
   private PendingSweeps sweeps;
   private long offsetBase;
+  private long sweepFiles;
 
   /** Locks the folder, and checks that its offsets belong to the topic. */
   CollectionWriter(
@@ -69,6 +70,13 @@ final class CollectionWriter implements AutoCloseable {
       columns = new FieldColumns(name, stored.columns(), types, options.newColumns());
       sweeps = options.acceptsLoss() ? stored.sweeps().afterLoss(startMillis) : stored.sweeps();
       offsetBase = stored.offsetBase();
+      sweepFiles = stored.sweepFiles();
+      if (CollectionFiles.countSweeps(folder) < sweepFiles) {
+        LOG.warn(
+            "{} has lost a file sweep-*.parquet, so removed documents are current again. Put the"
+                + " file back, or delete the source's offsets for a new sweep",
+            folder);
+      }
       Map<Integer, Long> dated = new HashMap<>(); // A file is written before its state.
       stored.partitions().forEach((partition, at) -> dated.put(partition, at.next() - offsetBase));
       if (!losses.resume(storedProgress(), dated)) {
@@ -180,6 +188,7 @@ final class CollectionWriter implements AutoCloseable {
             reason);
       } else if (isRead(snapshot)) {
         long count = Sweep.run(folder, snapshot, options.sweeps(), changelog(0).next() - 1, duck);
+        sweepFiles = CollectionFiles.countSweeps(folder);
         LOG.info(
             "{}: removed {} documents that the snapshot {} lacks", folder, count, snapshot.id());
       } else {
@@ -220,7 +229,12 @@ final class CollectionWriter implements AutoCloseable {
   private void save(Map<Integer, WriterState.Position> positions) throws IOException {
     var state =
         new WriterState(
-            losses.progress().topicId(), offsetBase, positions, columns.columns(), sweeps);
+            losses.progress().topicId(),
+            offsetBase,
+            positions,
+            columns.columns(),
+            sweeps,
+            sweepFiles);
     if (!state.equals(stored)) {
       state.write(folder, json);
       stored = state;

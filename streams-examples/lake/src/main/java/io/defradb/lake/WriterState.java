@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  * @param topicId the broker's ID of the topic, null = not known
  * @param offsetBase added to the topic's offsets in files and positions, so that they keep growing
  *     after the topic was created again
+ * @param sweepFiles the number of files with the deletes of sweeps, after the last sweep
  */
 record WriterState(
     @Nullable String topicId,
     long offsetBase,
     Map<Integer, Position> partitions,
     List<FieldColumns.Column> columns,
-    PendingSweeps sweeps) {
+    PendingSweeps sweeps,
+    long sweepFiles) {
   private static final String FILE = ".state";
 
   /**
@@ -38,7 +40,7 @@ record WriterState(
     Path file = collection.resolve(FILE);
     return Files.exists(file)
         ? json.readValue(Files.readAllBytes(file), WriterState.class)
-        : new WriterState(null, 0, Map.of(), List.of(), PendingSweeps.NONE);
+        : new WriterState(null, 0, Map.of(), List.of(), PendingSweeps.NONE, 0);
   }
 
   void write(Path collection, ObjectMapper json) throws IOException {

@@ -153,4 +153,27 @@ class WholeSystemTest {
 
     assertThat(result.failure()).isNull();
   }
+
+  @Test
+  void
+      givenAbortedRecordsAtTheEndOfAnIdlePartition_whenTheLossIsAccepted_thenItIsNotReportedAgain() {
+    Simulation.Result result =
+        Simulation.run(
+            2901121,
+            Catalog.parse(
+                "source,writes,used_documents,counters,filters,moves,deletes,protected_fields,several_hubs,new_fields,fetches,erasures,kills,partitions,power_cuts,restores,revocations,lake,task_kills,more_partitions,compactions,truncations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  void givenANodeThatWasCopiedBack_whenTheOffsetsAreDeletedAtOnce_thenItsFeedKeepsTheDerivedId() {
+    Simulation.Result result =
+        Simulation.run(
+            3000426,
+            Catalog.parse(
+                "source,writes,new_key,counters,moves,stray_writes,protected_fields,joins,cuts,repeated_commits,restores,reinstallations,lake,source_filter,task_kills,offset_changes,new_topics,version_switches,masks"));
+
+    assertThat(result.failure()).isNull();
+  }
 }

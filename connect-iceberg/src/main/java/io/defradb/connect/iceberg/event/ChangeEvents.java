@@ -9,6 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 public final class ChangeEvents {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Set<String> INITIAL_SNAPSHOT = Set.of("first", "true", "last");
+
+  /** A key as {@code StringConverter} writes it. */
+  private static final Pattern PRINTED_KEY = Pattern.compile("Struct\\{docID=([\\w-]+)}");
 
   private ChangeEvents() {}
 
@@ -164,10 +169,23 @@ public final class ChangeEvents {
         : null;
   }
 
+  /** Returns whether a record changes a document that an earlier record should have created. */
+  public static boolean isUpdate(SinkRecord record) {
+    return record.value() != null && "u".equals(field(record.value(), "op"));
+  }
+
   /** Returns the DocID in a key, whichever converter has read it. */
   private static @Nullable String docId(@Nullable Object key) {
     if (key != null && field(key, "docID") instanceof String docId) {
       return docId;
+    }
+    Matcher printed =
+        PRINTED_KEY.matcher(
+            key instanceof byte[] bytes
+                ? new String(bytes, StandardCharsets.UTF_8)
+                : String.valueOf(key));
+    if (printed.matches()) {
+      return printed.group(1);
     }
     JsonNode json = json(key);
     return (json.has("payload") ? json.path("payload") : json).path("docID").textValue();

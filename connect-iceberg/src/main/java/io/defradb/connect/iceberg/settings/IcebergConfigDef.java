@@ -24,6 +24,7 @@ public final class IcebergConfigDef {
   static final String COMMIT_INTERVAL = "iceberg.control.commit.interval-ms";
   static final String RETRY_TIMEOUT = "iceberg.retry.timeout-ms";
   static final String FAIL_ON_LOSS = "iceberg.fail-on-data-loss";
+  static final String FAIL_ON_OLD_TOPIC = "iceberg.fail-on-old-compacted-topic";
   static final String BUFFER_BYTES = "iceberg.buffer-bytes";
   static final String KEY_CACHE_BYTES = "iceberg.key-cache-bytes";
 
@@ -186,6 +187,13 @@ public final class IcebergConfigDef {
         null,
         Importance.LOW,
         "Whether a task fails if the topic may have lost records that the table lacks, or if the broker cannot be asked; otherwise it logs a warning.");
+    define(
+        FAIL_ON_OLD_TOPIC,
+        Type.BOOLEAN,
+        false,
+        null,
+        Importance.MEDIUM,
+        "Whether tombstones that may have expired before a new table began also count as a data loss; otherwise the task logs a warning.");
   }
 
   private void secret(String property, String meaning) {

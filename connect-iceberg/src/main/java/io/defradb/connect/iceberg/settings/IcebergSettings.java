@@ -172,6 +172,10 @@ public final class IcebergSettings {
     return config.getBoolean(IcebergConfigDef.FAIL_ON_LOSS);
   }
 
+  public boolean isOldTopicFatal() {
+    return isLossFatal() && config.getBoolean(IcebergConfigDef.FAIL_ON_OLD_TOPIC);
+  }
+
   public Duration commitInterval() {
     return Duration.ofMillis(config.getLong(IcebergConfigDef.COMMIT_INTERVAL));
   }

@@ -115,6 +115,7 @@ public final class CurrentStateTable {
     if (document != null && !mappings.containsKey(document)) {
       Commits table = loadOrCreate(document.fields());
       table.retry(version -> evolve(version, document.fields()));
+      TableCopies.recordName(name, table.live());
       RowMapping mapping =
           table.retry(
               version -> {
@@ -138,6 +139,10 @@ public final class CurrentStateTable {
     if (change instanceof Change.Write write && write.document() != null) {
       Objects.requireNonNull(mappings.get(write.document().schema())).row(write);
     }
+  }
+
+  public boolean exists() {
+    return load() != null;
   }
 
   /**
@@ -261,7 +266,10 @@ public final class CurrentStateTable {
   private @Nullable Commits load() {
     if (commits == null) {
       try {
-        commits = new Commits(catalog.get().loadTable(name), counters);
+        commits =
+            new Commits(
+                TableCopies.requireOriginal(catalog.get(), name, catalog.get().loadTable(name)),
+                counters);
       } catch (NoSuchTableException | NoSuchNamespaceException e) {
         return null;
       }

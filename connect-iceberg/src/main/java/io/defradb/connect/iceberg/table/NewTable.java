@@ -54,6 +54,7 @@ final class NewTable {
           .buildTable(name, columns)
           .withPartitionSpec(spec)
           .withProperties(DEFAULTS)
+          .withProperty(TableCopies.PROPERTY, name.toString())
           .withProperties(options.properties())
           .create();
     } catch (AlreadyExistsException e) {

@@ -2,10 +2,12 @@ package io.defradb.connect.sink.mapping;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.defradb.connect.sink.settings.BinaryText;
 import io.defradb.connect.sink.settings.SinkSettings;
 import io.defradb.document.FieldKind;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +48,33 @@ final class FieldValues {
     } catch (RuntimeException e) {
       Map<String, String> reason = Map.of("Reason", e.toString());
       throw refused("a value cannot be converted", reason, e, field, kind, value);
+    }
+  }
+
+  /**
+   * Rejects the events of a source that names base64 for a Blob, because some base64 is also valid
+   * hex.
+   */
+  void requireEncodings(@Nullable Schema value, CollectionSchema shape) {
+    if (value == null
+        || value.type() != Schema.Type.STRUCT
+        || settings.binaryText() != BinaryText.HEX) {
+      return;
+    }
+    Map<String, String> parameters =
+        (value.field("after") == null ? value : value.field("after").schema()).parameters();
+    if (parameters == null) {
+      return;
+    }
+    for (String entry : parameters.getOrDefault("defradb.encodings", "").split(",", -1)) {
+      String[] parts = entry.split("=", 2);
+      if (entry.contains("=base64")
+          && shape.kinds().get(settings.renamedFields().getOrDefault(parts[0], parts[0]))
+              == FieldKind.BLOB) {
+        throw new UnmappableRecordException(
+            "the source sends another encoding: set binary.handling.mode=" + parts[1],
+            Map.of("Field", parts[0]));
+      }
     }
   }
 

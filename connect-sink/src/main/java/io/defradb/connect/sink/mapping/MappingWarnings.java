@@ -6,6 +6,7 @@ import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
 import io.defradb.document.FieldKind;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,12 +19,16 @@ import org.slf4j.LoggerFactory;
  */
 final class MappingWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(MappingWarnings.class);
+  private static final int KEYS_MAX = 10_000;
   private static final int WARNINGS_MAX = 10_000;
 
   private final SinkSettings settings;
   private final Set<List<String>> logged = new HashSet<>();
   private final Map<String, String> firstTableByCollection = new HashMap<>();
   private final Set<String> topicsWithDeleteEvents = new HashSet<>();
+
+  /** The partitions of recent keys, by their topic, collection and key. */
+  private final Map<List<Object>, Integer> partitionByKey = new LinkedHashMap<>();
 
   MappingWarnings(SinkSettings settings) {
     this.settings = settings;
@@ -55,6 +60,8 @@ final class MappingWarnings {
     }
     if (settings.keyMode() != KeyMode.KAFKA) {
       checkOverlap(topic, parsed.change(), operation);
+      checkPartition(topic, parsed, operation);
+      checkLinks(topic, operation);
     }
     if (!operation.row().table().isEmpty() && parsed.written() != null) {
       checkStrings(topic, parsed.written(), operation);
@@ -73,9 +80,18 @@ final class MappingWarnings {
   void unswept(String topic, String snapshot) {
     once(
         "The source of {} has repeated its snapshot ({}). If it has lost documents by a truncation, a"
-            + " drop or a restore, their copies stay at the target node: delete them there",
+            + " drop or a restore, their copies stay at the target node: delete them there."
+            + " Lost values of added fields stay too, unless insert.mode is replace",
         topic,
         snapshot);
+  }
+
+  /** Warns that the node's own events are skipped, which ends a loop but also a replay. */
+  void own(String topic) {
+    once(
+        "Records in {} are events of the collection that they would be written to, and are skipped to prevent a loop: {}",
+        topic,
+        "to replay them, write them to another collection or node");
   }
 
   /** Warns that records return to the collection whose events they are derived from. */
@@ -103,6 +119,47 @@ final class MappingWarnings {
               + " events with the whole row, in PostgreSQL with REPLICA IDENTITY FULL",
           topic,
           settings.versionField());
+    }
+  }
+
+  /** Warns of a key whose records are not ordered. The order of increments does not matter. */
+  private void checkPartition(String topic, ParsedRecord parsed, Operation operation) {
+    if (operation.key() == null
+        || !settings.versionField().isEmpty()
+        || !operation.increments().isEmpty()) {
+      return;
+    }
+    Integer partition = parsed.record().originalKafkaPartition();
+    Integer former =
+        partitionByKey.put(List.of(topic, operation.collection(), operation.key()), partition);
+    if (partitionByKey.size() > KEYS_MAX) {
+      partitionByKey.remove(partitionByKey.keySet().iterator().next());
+    }
+    if (former != null && !former.equals(partition)) {
+      once(
+          "A key has records in several partitions of {}, so an older record can overwrite a newer"
+              + " record in {}. If partitions were added during a backlog, send the current rows and"
+              + " deletes again. Otherwise set version.field",
+          topic,
+          operation.collection());
+    }
+  }
+
+  /**
+   * Warns of links in the events of a node, because the copies of its documents have other DocIDs.
+   */
+  private void checkLinks(String topic, Operation operation) {
+    if (operation.key() == null || !operation.key().has("docID")) {
+      return;
+    }
+    for (Map.Entry<String, JsonNode> field : operation.document().properties()) {
+      if (field.getKey().endsWith("_id") && field.getValue().asText().startsWith("bae-")) {
+        once(
+            "In {}, {} has DocIDs of the source's node, and the copies have other DocIDs. For a"
+                + " relation, set relation.fields, as in author_id:author.docID",
+            topic,
+            field.getKey());
+      }
     }
   }
 

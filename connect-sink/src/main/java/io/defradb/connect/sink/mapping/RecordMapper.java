@@ -95,7 +95,11 @@ public final class RecordMapper {
     if (snapshot != null) {
       warnings.unswept(record.originalTopic(), snapshot);
     }
-    if (SourceHeaders.isSnapshotMarker(record) || ownRecords.isOwnByHeader(record)) {
+    if (SourceHeaders.isSnapshotMarker(record)) {
+      return Optional.empty();
+    }
+    if (ownRecords.isOwnByHeader(record)) {
+      warnings.own(record.originalTopic());
       return Optional.empty();
     }
     Change received = Change.of(record);
@@ -305,6 +309,7 @@ public final class RecordMapper {
     Change change = parsed.change();
     RecordFields keyFields = parsed.keyFields();
     requireOwnGeneration(record, change, values, shape);
+    fieldValues.requireEncodings(record.valueSchema(), shape);
     if (keyFields != null) {
       requireSameKey(parsed.written(), keyFields, shape);
     }

@@ -19,6 +19,7 @@ import java.util.zip.CRC32;
  * @param hasEvicted whether a node has ever reported that the collection evicts documents
  * @param revision the state of the collection that the events have reached
  * @param view the conditions under which the events were sent
+ * @param sweptAt the position of the last repeated snapshot if it was complete; otherwise 0
  */
 public record Lineage(
     String supersedes,
@@ -28,7 +29,8 @@ public record Lineage(
     DerivedFeeds derivedFeeds,
     boolean hasEvicted,
     Revision revision,
-    View view) {
+    View view,
+    long sweptAt) {
   /** The lineage of an offset about whose past nothing is known. */
   public static final Lineage NONE =
       new Lineage(
@@ -39,12 +41,14 @@ public record Lineage(
           DerivedFeeds.NONE,
           false,
           Revision.UNKNOWN,
-          View.UNKNOWN);
+          View.UNKNOWN,
+          0);
 
   private static final String DERIVED_FEEDS = "derivedFeeds";
   private static final String EVICTED = "evicted";
   private static final String REVISION = "revision";
   private static final String VIEW = "view";
+  private static final String SWEPT_AT = "sweptAt";
 
   public Lineage superseding(String sourcePartitions) {
     return new Lineage(
@@ -55,13 +59,14 @@ public record Lineage(
         derivedFeeds,
         hasEvicted,
         revision,
-        view);
+        view,
+        sweptAt);
   }
 
   /** Returns a sealed lineage. */
   public Lineage withCompleteAfter(long after) {
     return new Lineage(
-        supersedes, isTranslated, after, true, derivedFeeds, hasEvicted, revision, view);
+        supersedes, isTranslated, after, true, derivedFeeds, hasEvicted, revision, view, sweptAt);
   }
 
   public Lineage unsealed() {
@@ -73,17 +78,34 @@ public record Lineage(
         derivedFeeds,
         hasEvicted,
         revision,
-        view);
+        view,
+        sweptAt);
   }
 
   public Lineage with(DerivedFeeds feeds) {
     return new Lineage(
-        supersedes, isTranslated, completeAfter, isSealed, feeds, hasEvicted, revision, view);
+        supersedes,
+        isTranslated,
+        completeAfter,
+        isSealed,
+        feeds,
+        hasEvicted,
+        revision,
+        view,
+        sweptAt);
   }
 
   public Lineage with(Revision other) {
     return new Lineage(
-        supersedes, isTranslated, completeAfter, isSealed, derivedFeeds, hasEvicted, other, view);
+        supersedes,
+        isTranslated,
+        completeAfter,
+        isSealed,
+        derivedFeeds,
+        hasEvicted,
+        other,
+        view,
+        sweptAt);
   }
 
   public Lineage with(View other) {
@@ -95,7 +117,22 @@ public record Lineage(
         derivedFeeds,
         hasEvicted,
         revision,
-        other);
+        other,
+        sweptAt);
+  }
+
+  /** Returns the lineage after the end marker of a snapshot. */
+  public Lineage after(SourceOffset.Mark end) {
+    return new Lineage(
+        supersedes,
+        isTranslated,
+        completeAfter,
+        isSealed,
+        derivedFeeds,
+        hasEvicted,
+        revision,
+        view,
+        end.isComplete() ? end.seq() : 0);
   }
 
   /** Returns the lineage after a node has reported whether the collection evicts. */
@@ -108,7 +145,8 @@ public record Lineage(
         derivedFeeds,
         hasEvicted || evicts,
         revision,
-        view);
+        view,
+        sweptAt);
   }
 
   /** Returns the facts that outlast a new start of the partition. */
@@ -120,7 +158,15 @@ public record Lineage(
   Lineage translated() {
     long after = completeAfter == 0 ? 0 : SourceOffset.INCOMPLETE;
     return new Lineage(
-        supersedes, true, after, isSealed, derivedFeeds, hasEvicted, revision.atOtherHub(), view);
+        supersedes,
+        true,
+        after,
+        isSealed,
+        derivedFeeds,
+        hasEvicted,
+        revision.atOtherHub(),
+        view,
+        0);
   }
 
   /** Returns the lineage of a partition that has documents of both partitions. */
@@ -133,7 +179,8 @@ public record Lineage(
         derivedFeeds.merge(other.derivedFeeds),
         hasEvicted || other.hasEvicted,
         revision.merge(other.revision),
-        view.merge(other.view));
+        view.merge(other.view),
+        Math.max(sweptAt, other.sweptAt));
   }
 
   /** Adds the entries to a map that has the position of an offset. */
@@ -159,6 +206,9 @@ public record Lineage(
     if (!view.equals(View.UNKNOWN)) {
       map.put(VIEW, view.toText());
     }
+    if (sweptAt > 0) {
+      map.put(SWEPT_AT, sweptAt);
+    }
   }
 
   static Lineage parse(Map<String, ?> map) {
@@ -173,7 +223,8 @@ public record Lineage(
                 : DerivedFeeds.NONE,
             Boolean.TRUE.equals(map.get(EVICTED)),
             map.get(REVISION) instanceof String text ? Revision.parse(text) : Revision.UNKNOWN,
-            map.get(VIEW) instanceof String text ? View.parse(text) : View.UNKNOWN);
+            map.get(VIEW) instanceof String text ? View.parse(text) : View.UNKNOWN,
+            map.get(SWEPT_AT) instanceof Number seq ? seq.longValue() : 0);
     return map.get(SourceOffset.COMPLETE_AFTER) instanceof String text
             && text.endsWith(checksum(map))
         ? lineage.withCompleteAfter(Long.parseLong(text.substring(0, text.indexOf('@'))))

@@ -1,15 +1,21 @@
 package io.defradb.connect.source.offset;
 
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
 /**
  * The node's marks of the changes of a collection that have no entries in the feed. If they differ
  * from those in an offset, the topic is out of date.
  *
  * @param removals changes with each truncation and each drop
  * @param values changes when another active version shows other values
- * @param fields the number of fields of the active version; 0 = unknown
+ * @param fields the {@link #digests} of the fields of the active version; empty = unknown
  * @param isOfOtherHub whether the source has left the node of these marks
  */
-public record Revision(String removals, String values, int fields, boolean isOfOtherHub) {
+public record Revision(String removals, String values, String fields, boolean isOfOtherHub) {
   /** The revision of an inactive collection, or of a node that does not report it. */
   public static final Revision UNKNOWN = new Revision("", "");
 
@@ -19,7 +25,22 @@ public record Revision(String removals, String values, int fields, boolean isOfO
   private static final String OTHER_HUB = "other";
 
   public Revision(String removals, String values) {
-    this(removals, values, 0, false);
+    this(removals, values, "", false);
+  }
+
+  /** Returns a short form of field names for an offset: their checksums, separated by dots. */
+  public static String digests(Stream<String> names) {
+    return names.map(Revision::digest).sorted().collect(Collectors.joining("."));
+  }
+
+  private static String digest(String name) {
+    var checksum = new CRC32();
+    checksum.update(name.getBytes(StandardCharsets.UTF_8));
+    return Long.toString(checksum.getValue(), Character.MAX_RADIX);
+  }
+
+  private List<String> fieldDigests() {
+    return fields.isEmpty() ? List.of() : List.of(fields.split("\\."));
   }
 
   /** Returns the revision at another hub, which does not share truncations, drops and switches. */
@@ -28,7 +49,7 @@ public record Revision(String removals, String values, int fields, boolean isOfO
       return this;
     }
     boolean hasOnlyCommits = removals.equals("0.0") && values.equals("0");
-    return hasOnlyCommits ? new Revision(removals, values, fields, fields > 0) : OUTDATED;
+    return hasOnlyCommits ? new Revision(removals, values, fields, !fields.isEmpty()) : OUTDATED;
   }
 
   /**
@@ -37,7 +58,8 @@ public record Revision(String removals, String values, int fields, boolean isOfO
    */
   public boolean lacksValuesOf(Revision current) {
     return isKnown()
-        && (!values.equals(current.values) || (isOfOtherHub && fields < current.fields));
+        && (!values.equals(current.values)
+            || (isOfOtherHub && !fieldDigests().containsAll(current.fieldDigests())));
   }
 
   public boolean isKnown() {
@@ -51,7 +73,12 @@ public record Revision(String removals, String values, int fields, boolean isOfO
     }
     return removals.equals(other.removals) && values.equals(other.values)
         ? new Revision(
-            removals, values, Math.min(fields, other.fields), isOfOtherHub || other.isOfOtherHub)
+            removals,
+            values,
+            fieldDigests().stream()
+                .filter(other.fieldDigests()::contains)
+                .collect(Collectors.joining(".")),
+            isOfOtherHub || other.isOfOtherHub)
         : OUTDATED;
   }
 
@@ -59,7 +86,7 @@ public record Revision(String removals, String values, int fields, boolean isOfO
     return removals
         + "/"
         + values
-        + (fields == 0 ? "" : "/" + fields + (isOfOtherHub ? "/" + OTHER_HUB : ""));
+        + (fields.isEmpty() ? "" : "/" + fields + (isOfOtherHub ? "/" + OTHER_HUB : ""));
   }
 
   static Revision parse(String text) {
@@ -67,6 +94,6 @@ public record Revision(String removals, String values, int fields, boolean isOfO
     if (parts.length < 3) {
       return parts.length < 2 ? UNKNOWN : new Revision(parts[0], parts[1]);
     }
-    return new Revision(parts[0], parts[1], Integer.parseInt(parts[2]), text.endsWith(OTHER_HUB));
+    return new Revision(parts[0], parts[1], parts[2], parts.length > 3);
   }
 }

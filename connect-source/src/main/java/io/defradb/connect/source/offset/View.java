@@ -9,7 +9,7 @@ import java.util.zip.CRC32;
  *
  * @param documents covers the filter and the lists of DocIDs
  * @param reader covers the connector's identity, if the collection has a policy
- * @param fields covers the lists of fields and the masks
+ * @param fields covers the lists of fields, the masks, the topic and the form of keys
  */
 public record View(String documents, String reader, String fields) {
   public static final View UNKNOWN = new View("", "", "");

@@ -31,6 +31,7 @@ final class SnapshotConfigKeys {
   static final String SINCE = "snapshot.since.seq";
   static final String SINCE_TIME = "snapshot.since.timestamp";
   static final String FILTER = "snapshot.filter";
+  private static final String AFTER_RESTORE = "snapshot.after.restore";
   private static final String INCLUDED = "snapshot.include.collection.list";
   private static final String DELAY = "snapshot.delay.ms";
   private static final String THREADS = "snapshot.max.threads";
@@ -131,6 +132,19 @@ final class SnapshotConfigKeys {
         7,
         Width.LONG,
         "Documents in the snapshot");
+    def.define(
+        AFTER_RESTORE,
+        Type.STRING,
+        "when_lost",
+        AllowedValues.of("when_lost", "when_unsure"),
+        Importance.MEDIUM,
+        "When a restore of the node repeats the snapshots. when_lost: if Kafka is known to have changes that"
+            + " the backup lacks; when_unsure: also if a crashed worker may have published such changes"
+            + " without storing their offsets.",
+        SNAPSHOTS,
+        8,
+        Width.SHORT,
+        "After a restore");
   }
 
   private static @Nullable Instant time(String text) {
@@ -150,7 +164,8 @@ final class SnapshotConfigKeys {
         config.getString(FILTER),
         new CollectionSelector(config.getList(INCLUDED), List.of()),
         Duration.ofMillis(config.getLong(DELAY)),
-        config.getInt(THREADS));
+        config.getInt(THREADS),
+        config.getString(AFTER_RESTORE).equalsIgnoreCase("when_unsure"));
   }
 
   /** Reports contradictory settings. */

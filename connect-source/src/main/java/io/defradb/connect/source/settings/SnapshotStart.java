@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param included collections whose existing documents are read
  * @param delay pause from the task's start to its snapshot; zero = none
  * @param threads maximum number of partitions that a task reads in parallel
+ * @param isRepeatedWhenUnsure whether a restore repeats the snapshots unless it is known to have
+ *     lost nothing that Kafka has
  */
 public record SnapshotStart(
     SnapshotMode mode,
@@ -27,7 +29,8 @@ public record SnapshotStart(
     String filters,
     CollectionSelector included,
     Duration delay,
-    int threads) {
+    int threads,
+    boolean isRepeatedWhenUnsure) {
 
   /** Returns whether existing documents cause no events. */
   public boolean isWithoutData(String collection) {

@@ -23,10 +23,18 @@ public final class WorkerFile {
    * Returns whether the worker is known to send records without their offsets in one transaction.
    */
   public static boolean sendsAtLeastOnce() {
+    return !usesTransactions().orElse(true);
+  }
+
+  /** Returns whether the worker is known to store offsets together with their records. */
+  public static boolean sendsExactlyOnce() {
+    return usesTransactions().orElse(false);
+  }
+
+  private static Optional<Boolean> usesTransactions() {
     return read()
         .map(worker -> worker.getProperty("exactly.once.source.support", "").strip())
-        .filter(support -> !support.equalsIgnoreCase("enabled"))
-        .isPresent();
+        .map("enabled"::equalsIgnoreCase);
   }
 
   /** Returns nothing if the worker was started in another way, or its file cannot be read. */

@@ -5,6 +5,7 @@ import io.defradb.client.SnapshotStream;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.record.EventMapper;
+import io.defradb.connect.source.record.SnapshotMarkers;
 import io.defradb.error.DefraException;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +26,22 @@ public final class RemovalReplay implements PartitionRead {
   private final long deletedAfter;
   private @Nullable SnapshotStream<Struct> stream;
   private @Nullable Change<Struct> ahead;
+  private @Nullable SnapshotMarkers withdrawing;
   private boolean isEnded;
 
+  /**
+   * Creates a replay.
+   *
+   * @param withdrawing creates the marker that first withdraws the end of the last snapshot; {@code
+   *     null} = it stays
+   */
   public RemovalReplay(
-      SnapshotLines lines, EventMapper mapper, SourceOffset.Streaming end, boolean hasDeletes) {
+      SnapshotLines lines,
+      EventMapper mapper,
+      SourceOffset.Streaming end,
+      boolean hasDeletes,
+      @Nullable SnapshotMarkers withdrawing) {
+    this.withdrawing = withdrawing;
     this.lines = lines;
     this.mapper = mapper;
     this.end = end;
@@ -38,6 +51,12 @@ public final class RemovalReplay implements PartitionRead {
 
   @Override
   public List<SourceRecord> poll(int max, long bytesMax) throws InterruptedException {
+    SnapshotMarkers markers = withdrawing;
+    if (markers != null) {
+      withdrawing = null;
+      return markers.end(
+          sourcePartition(), new SourceOffset.Mark(end.lineage().sweptAt(), false), unsealed);
+    }
     List<SourceRecord> records = new ArrayList<>();
     try {
       SnapshotStream<Struct> running = stream;

@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SourceOffsetTest {
@@ -114,12 +115,15 @@ class SourceOffsetTest {
 
   @Test
   void givenANewField_whenOnlyAnotherHubHadIt_thenTheSentDocumentsLackValues() {
-    var sent = new Revision("0.0", "0", 2, false);
-    var extended = new Revision("0.0", "0", 3, false);
+    var sent = new Revision("0.0", "0", Revision.digests(Stream.of("a", "b")), false);
+    var extended = new Revision("0.0", "0", Revision.digests(Stream.of("c", "a", "b")), false);
+    var other = new Revision("0.0", "0", Revision.digests(Stream.of("a", "d")), false);
 
     assertThat(sent.lacksValuesOf(extended)).isFalse();
     assertThat(Revision.parse(translated(sent).toText()).lacksValuesOf(extended)).isTrue();
     assertThat(translated(extended).lacksValuesOf(sent)).isFalse();
+    assertThat(translated(sent).lacksValuesOf(other)).isTrue();
+    assertThat(translated(extended).lacksValuesOf(other)).isTrue();
   }
 
   private static Revision translated(Revision revision) {

@@ -49,7 +49,7 @@ public final class Compaction {
    * Describes the loss if a gap in a partition can have had tombstones that expired unread.
    *
    * @param gap the number of offsets without a record
-   * @param readMillis a time before which no unread tombstone was written
+   * @param readMillis a time before which no unread tombstone was written; 0 = unknown
    */
   public Optional<String> findLoss(int partition, long gap, long readMillis, long nowMillis) {
     // A single offset may be the marker of a transaction. Deletes and ends of snapshots have two.
@@ -57,10 +57,16 @@ public final class Compaction {
       return Optional.empty();
     }
     return Optional.of(
-        ("%s-%d was read as of %s, and compaction or an aborted transaction has left a later gap."
+        ("%s-%d %s, and compaction or an aborted transaction has left a later gap."
                 + " The topic keeps tombstones for %d ms (delete.retention.ms), so deletes and"
                 + " erasures may have expired unread")
-            .formatted(topic, partition, Instant.ofEpochMilli(readMillis), tombstoneMillis));
+            .formatted(
+                topic,
+                partition,
+                readMillis == 0
+                    ? "is read from its beginning"
+                    : "was read as of " + Instant.ofEpochMilli(readMillis),
+                tombstoneMillis));
   }
 
   /**

@@ -61,8 +61,8 @@ public final class LossWatch {
    *
    * @param topicId the broker's ID of the topic, null = not known
    * @param offsets the next offset of each partition
-   * @param readMillis for each partition, a time before which no unread tombstone was written, and
-   *     after which no record that was read
+   * @param readMillis for each partition, the time of the read position. No unread tombstone is
+   *     older, and no record that was read is newer
    */
   public record Progress(
       @Nullable String topicId, Map<Integer, Long> offsets, Map<Integer, Long> readMillis) {}

@@ -39,7 +39,8 @@ public record NodeLogin(
                         URI.create(url),
                         values.apply(NodeSetting.OIDC_CLIENT_ID),
                         values.apply(NodeSetting.OIDC_CLIENT_SECRET),
-                        values.apply(NodeSetting.OIDC_SCOPE))),
+                        values.apply(NodeSetting.OIDC_SCOPE),
+                        values.apply(NodeSetting.OIDC_AUDIENCE))),
         given.apply(NodeSetting.CLIENT_CERTIFICATE).map(Path::of));
   }
 

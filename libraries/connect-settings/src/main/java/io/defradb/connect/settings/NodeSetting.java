@@ -184,6 +184,16 @@ public enum NodeSetting {
     @Override
     void check(String value) {}
   },
+  OIDC_AUDIENCE(
+      "defradb.oidc.audience",
+      Type.STRING,
+      "",
+      "string",
+      "OIDC audience",
+      "Audience of the requested access tokens, which Auth0 needs; empty: none is requested.") {
+    @Override
+    void check(String value) {}
+  },
   OIDC_SCOPE(
       "defradb.oidc.scope",
       Type.STRING,

@@ -93,6 +93,7 @@ public final class Lake implements Feature {
     settings.put("collection.include.list", String.join(",", collections));
     settings.put("defradb.shards", Integer.toString(shards));
     settings.put("snapshot.mode", dice.oneIn(2) ? "initial" : "when_needed");
+    settings.put("snapshot.after.restore", "when_unsure");
     settings.put("max.batch.size", dice.oneIn(2) ? "2" : "100");
     settings.put("incremental.snapshot.chunk.size", "2");
     settings.put("heartbeat.interval.ms", dice.oneIn(2) ? "0" : "5000");
@@ -105,6 +106,7 @@ public final class Lake implements Feature {
     sink.settings.put("iceberg.kafka.bootstrap.servers", "localhost:9092");
     sink.settings.put("iceberg.control.commit.interval-ms", dice.oneIn(2) ? "0" : "3000");
     sink.settings.put("iceberg.retry.timeout-ms", "0"); // The catalog never fails.
+    sink.settings.put("iceberg.fail-on-old-compacted-topic", "true");
     warehouse.configure(sink.settings);
   }
 
@@ -154,7 +156,19 @@ public final class Lake implements Feature {
     if (sinkOutages == 0 && (isSettling || dice.oneIn(5))) {
       runSink();
     }
+    if (isSettling && remedies.isPending()) {
+      finishRemedies();
+    } else {
+      remedies.proceed();
+    }
+  }
+
+  /** Takes all steps at once, because a settling world pauses for longer than tombstones last. */
+  private void finishRemedies() {
+    catchUpSink();
     remedies.proceed();
+    runSource(() -> source.turn(POLLS_MAX));
+    catchUpSink();
   }
 
   /**

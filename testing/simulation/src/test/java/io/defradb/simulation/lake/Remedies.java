@@ -16,8 +16,8 @@ import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
- * Reads the message of a failed task as an operator does. It throws unless the message is true, and
- * then applies the remedy that the message and the manual name.
+ * Reads the failures of tasks as an operator does. It throws unless the message is true, and then
+ * applies the remedy that the message and the manual name.
  */
 final class Remedies {
   private static final String SNAPSHOT_MODE = "snapshot.mode";

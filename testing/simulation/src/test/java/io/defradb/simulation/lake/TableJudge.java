@@ -25,7 +25,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.util.SnapshotUtil;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -130,7 +132,8 @@ final class TableJudge {
     if (!gone.isEmpty()) {
       world.trace.remark("the table %s loses %s", collection, gone);
     }
-    requireSweepable(gone.stream().filter(it -> !isNamed(it) && !isReplaced(it)).toList(), gone);
+    requireSweepable(
+        table, gone.stream().filter(it -> !isNamed(it) && !isReplaced(it)).toList(), gone);
     if (labelForms().size() > 1) {
       throw new Violation("a column mixes two encodings", rows.toString());
     }
@@ -164,7 +167,7 @@ final class TableJudge {
         .anyMatch(it -> !it.equals(formerRows.get(docId).feed()));
   }
 
-  private void requireSweepable(List<String> swept, List<String> gone) {
+  private void requireSweepable(Table table, List<String> swept, List<String> gone) {
     for (String docId : swept) {
       if (!isSweepable(docId)) {
         throw new Violation(
@@ -173,9 +176,23 @@ final class TableJudge {
       }
     }
     if (2 * swept.size() > rows.size() + gone.size()
-        && !incidents.confirmedSweeps.contains(collection)) {
+        && !incidents.confirmedSweeps.contains(collection)
+        && !wereSmallSweeps(table, swept)) {
       throw new Violation("a large sweep does not ask", collection + " has lost " + swept);
     }
+  }
+
+  /** Returns whether the table's history shows that no single commit has swept most of its rows. */
+  private static boolean wereSmallSweeps(Table table, List<String> swept) {
+    Set<String> unexplained = new HashSet<>(swept);
+    for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
+      List<String> earlier = Warehouse.docIds(table, snapshot);
+      if (2 * earlier.stream().filter(unexplained::contains).count() > earlier.size()) {
+        return false;
+      }
+      earlier.forEach(unexplained::remove);
+    }
+    return unexplained.isEmpty();
   }
 
   /** Returns whether a complete snapshot of the hub that a row came from can have lacked it. */

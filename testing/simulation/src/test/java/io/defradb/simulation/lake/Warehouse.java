@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.StreamSupport;
 import org.apache.iceberg.Schema;
+import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.data.IcebergGenerics;
@@ -71,6 +72,12 @@ final class Warehouse implements AutoCloseable {
     Optional<Table> table = Optional.ofNullable(tables.get(collection));
     table.ifPresent(Table::refresh);
     return table.filter(it -> it.currentSnapshot() != null);
+  }
+
+  static List<String> docIds(Table table, Snapshot snapshot) {
+    return readAll(IcebergGenerics.read(table).useSnapshot(snapshot.snapshotId()).build()).stream()
+        .map(record -> (String) record.getField(DOC_ID))
+        .toList();
   }
 
   /** Returns the rows of a table by DocID. */

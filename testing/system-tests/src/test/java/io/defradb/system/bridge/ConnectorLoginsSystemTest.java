@@ -56,7 +56,7 @@ class ConnectorLoginsSystemTest {
   private HttpServer provider;
   private String issuer;
 
-  /** Starts a provider that issues tokens for one client ID, secret and scope only. */
+  /** Starts a provider that issues tokens for one client ID, secret, scope and audience only. */
   @BeforeEach
   void startProvider() throws Exception {
     ECKey key = new ECKeyGenerator(Curve.P_256).keyID("1").generate();
@@ -80,7 +80,7 @@ class ConnectorLoginsSystemTest {
     String login = "Basic " + Base64.getEncoder().encodeToString("kafka:secret".getBytes(UTF_8));
     String form = new String(call.getRequestBody().readAllBytes(), UTF_8);
     if (!login.equals(call.getRequestHeaders().getFirst("Authorization"))
-        || !form.equals("grant_type=client_credentials&scope=data")) {
+        || !form.equals("grant_type=client_credentials&scope=data&audience=defradb")) {
       respond(call, 401, "{\"error\":\"invalid_client\"}");
       return;
     }
@@ -116,7 +116,8 @@ class ConnectorLoginsSystemTest {
         "defradb.oidc.token.url",
         "defradb.oidc.client.id",
         "defradb.oidc.client.secret",
-        "defradb.oidc.scope"
+        "defradb.oidc.scope",
+        "defradb.oidc.audience"
       })
   @Proves(
       of = DefraSourceConnector.class,
@@ -126,7 +127,8 @@ class ConnectorLoginsSystemTest {
         "defradb.oidc.token.url",
         "defradb.oidc.client.id",
         "defradb.oidc.client.secret",
-        "defradb.oidc.scope"
+        "defradb.oidc.scope",
+        "defradb.oidc.audience"
       })
   void givenEachLogin_whenTheSinkWritesWithIt_thenTheSourceReadsWithItAndNamesTheUser()
       throws Exception {
@@ -178,7 +180,9 @@ class ConnectorLoginsSystemTest {
                       "defradb.oidc.client.secret",
                       "secret",
                       "defradb.oidc.scope",
-                      "data"));
+                      "data",
+                      "defradb.oidc.audience",
+                      "defradb"));
       List<String> connectors = new ArrayList<>();
       for (Map.Entry<String, Map<String, String>> login : logins.entrySet()) {
         call(node, "POST", "/roles/kafka/principals", "{'principal':'" + login.getKey() + "'}");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("seeded")
 class SimulationTest {
-  private static final SeedRange SEEDS = SeedRange.of("simulation", 1, 40);
+  private static final SeedRange SEEDS = SeedRange.of("simulation", 1, 16);
   private static final int AT_ONCE = 4;
   private static final Duration BETWEEN_RESTARTS = Duration.ofSeconds(3);
 

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.defradb.connect.sink.DefraSinkTask;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,11 +17,15 @@ import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
-/** Runs a new task of the sink over one partition, from the node's position to the end. */
+/**
+ * Runs a new task of the sink over one partition, from the node's position to the end. It also gets
+ * the records of other partitions, but does not wait for them.
+ */
 final class SinkRun implements SinkTaskContext {
   private final Map<String, String> settings;
   private final TopicPartition partition;
   private final List<String> deadLetters = new CopyOnWriteArrayList<>();
+  private final Set<TopicPartition> assignment = new HashSet<>();
   private int next;
 
   private SinkRun(Map<String, String> settings, TopicPartition partition) {
@@ -32,6 +37,7 @@ final class SinkRun implements SinkTaskContext {
   static List<String> over(List<SinkRecord> records, Map<String, String> settings) {
     SinkRecord first = records.get(0);
     var run = new SinkRun(settings, new TopicPartition(first.topic(), first.kafkaPartition()));
+    records.forEach(it -> run.assignment.add(new TopicPartition(it.topic(), it.kafkaPartition())));
     var task = new DefraSinkTask();
     task.initialize(run);
     task.start(settings);
@@ -48,14 +54,20 @@ final class SinkRun implements SinkTaskContext {
     task.put(List.of()); // the task reads its position and seeks
     task.put(List.of());
     task.put(records.subList(next, records.size()));
-    var end = Map.of(partition, new OffsetAndMetadata(records.size()));
+    var end =
+        Map.of(
+            partition,
+            new OffsetAndMetadata(
+                records.stream()
+                    .filter(it -> it.kafkaPartition() == partition.partition())
+                    .count()));
     await()
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofMillis(5))
         .until(
             () -> {
               task.put(List.of());
-              return task.preCommit(end).equals(end);
+              return task.preCommit(end).entrySet().containsAll(end.entrySet());
             });
   }
 
@@ -79,7 +91,7 @@ final class SinkRun implements SinkTaskContext {
 
   @Override
   public Set<TopicPartition> assignment() {
-    return Set.of(partition);
+    return assignment;
   }
 
   @Override

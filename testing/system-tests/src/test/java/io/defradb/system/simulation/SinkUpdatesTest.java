@@ -9,6 +9,10 @@ import io.defradb.connect.sink.DefraSinkConnector;
 import io.defradb.connect.sink.DefraSinkTask;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,9 +23,70 @@ import org.slf4j.LoggerFactory;
 /** Which fields a sink writes to a real node, and under which names. */
 class SinkUpdatesTest extends SharedNode {
 
+  private static final String MAPPING = "io.defradb.connect.sink.mapping";
   private static final String KEY = "{'id':1}";
 
   private final List<SinkRecord> records = new ArrayList<>();
+
+  @Test
+  void givenBase64ThatIsAlsoHex_whenItsSchemaNamesTheEncoding_thenItIsRejected() {
+    declare("photo: Blob");
+    Schema schema =
+        SchemaBuilder.struct()
+            .parameter("defradb.encodings", "photo=base64")
+            .field("photo", Schema.STRING_SCHEMA)
+            .build();
+    records.add(
+        new SinkRecord(
+            name, 0, null, Map.of("id", 1), schema, new Struct(schema).put("photo", "AAAA"), 0));
+
+    assertThat(run("insert.mode=upsert"))
+        .singleElement()
+        .asString()
+        .contains("binary.handling.mode=base64");
+  }
+
+  @Test
+  void givenALinkOfAnotherNode_whenItIsCopied_thenTheTaskWarns() {
+    declare("docID: String boss_id: String");
+    add("{'docID':'bae-1'}", "{'boss_id':'bae-2'}");
+
+    assertThat(logOf(MAPPING, "insert.mode=upsert"))
+        .anyMatch(line -> line.contains("boss_id has DocIDs"));
+  }
+
+  @Test
+  void givenAKeyInTwoPartitions_whenItHasNoVersion_thenTheTaskWarns() {
+    declare("town: String");
+    add(KEY, "{'town':'Bonn'}");
+    SinkRecord first = records.get(0);
+    records.add(
+        new SinkRecord(
+            first.topic(),
+            1,
+            first.keySchema(),
+            first.key(),
+            first.valueSchema(),
+            first.value(),
+            0));
+
+    assertThat(logOf(MAPPING, "insert.mode=upsert"))
+        .anyMatch(line -> line.contains("several partitions"));
+  }
+
+  /** Writes the new records, and returns the lines of a logger. */
+  private List<String> logOf(String loggerName, String more) {
+    var log = new ListAppender<ILoggingEvent>();
+    var logger = (Logger) LoggerFactory.getLogger(loggerName);
+    log.start();
+    logger.addAppender(log);
+    try {
+      run(more);
+    } finally {
+      logger.detachAppender(log);
+    }
+    return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+  }
 
   private void declare(String fields) {
     node.sendRequest(client -> client.addSchema("type " + name + " { id: Int " + fields + " }"));
@@ -92,19 +157,14 @@ class SinkUpdatesTest extends SharedNode {
       String level, int count) {
     declare("town: String");
     add(KEY, "{'town':'Bonn'}");
-    var log = new ListAppender<ILoggingEvent>();
-    var logger = (Logger) LoggerFactory.getLogger(DefraSinkTask.class);
-    log.start();
-    logger.addAppender(log);
-    try {
-      run(level.isEmpty() ? "insert.mode=upsert" : "consumer.override.isolation.level=" + level);
-    } finally {
-      logger.detachAppender(log);
-    }
-
-    assertThat(log.list)
+    assertThat(
+            logOf(
+                DefraSinkTask.class.getName(),
+                level.isEmpty()
+                    ? "insert.mode=upsert"
+                    : "consumer.override.isolation.level=" + level))
         .hasSize(count)
-        .allMatch(line -> line.getFormattedMessage().contains("aborted Kafka transactions"));
+        .allMatch(line -> line.contains("aborted Kafka transactions"));
   }
 
   @Test

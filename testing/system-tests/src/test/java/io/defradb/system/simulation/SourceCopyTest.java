@@ -14,8 +14,11 @@ import io.defradb.db.feed.Deliveries;
 import io.defradb.engine.DatabaseEngine;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.Header;
@@ -137,7 +140,12 @@ class SourceCopyTest extends SourceOnNode {
     publish("n: Int mail: String", "heartbeat.interval.ms=100", 1);
     var stored = source.offsets().entrySet().iterator().next();
     SourceOffset own = SourceOffset.parse(stored.getValue());
-    SourceOffset narrow = own.with(own.lineage().with(new Revision("0.0", "0", 2, false)));
+    SourceOffset narrow =
+        own.with(
+            own.lineage()
+                .with(
+                    new Revision(
+                        "0.0", "0", Revision.digests(Stream.of("_docID", "n", "phone")), false)));
     source.alterOffsets(
         Map.of(stored.getKey(), narrow.translated(own.feedId(), seq -> seq).toMap()));
 
@@ -234,6 +242,32 @@ class SourceCopyTest extends SourceOnNode {
     create(3);
     awaitColumn("n", "2", "3");
     assertThat(copy().ends()).isEmpty();
+  }
+
+  @Test
+  void givenACompleteSnapshot_whenTheOffsetMovesBehindIt_thenItsEndIsWithdrawnAndItIsRepeated() {
+    publish("n: Int", "", 1, 2);
+    awaitPublication();
+    source.alterOffsets(Map.of());
+    turnUntil(() -> source.offsets().values().stream().anyMatch(it -> it.containsKey("sweptAt")));
+    int sent = source.committed().size();
+    var stored = source.offsets().entrySet().iterator().next();
+    Map<String, Object> moved = new HashMap<>(stored.getValue());
+    moved.keySet().removeAll(List.of("parts", "seenSeq", "seenTime"));
+    moved.put("seq", (Long) moved.get("seq") - 1);
+
+    source.alterOffsets(Map.of(stored.getKey(), moved));
+
+    Supplier<List<String>> ends =
+        () ->
+            source.committed().stream()
+                .skip(sent)
+                .filter(it -> it.topic().equals(name + "." + name))
+                .map(it -> header(it, "defradb.snapshot.end"))
+                .toList();
+    turnUntil(() -> ends.get().toString().contains("complete=true"));
+    assertThat(ends.get().get(0)).contains("complete=false");
+    awaitColumn("n", "1", "2");
   }
 
   @Test

@@ -88,6 +88,7 @@ class SourceViewTest extends SourceOnNode {
   @CsvSource({
     "message.key.columns=$T:n, collection.filter, {\"$T\": {\"n\": {\"_gt\": 5}}}, keys are unknown",
     "'', field.exclude.list, text, field lists or masks",
+    "'', topic.delimiter, -, its topic",
     "'', document.exclude.list, bae-1f0d7a52-3c4e-5b6a-9d8e-0123456789ab, now leaves out"
   })
   void givenAChangedSettingThatEventsCannotFollow_thenTheTaskWarns(

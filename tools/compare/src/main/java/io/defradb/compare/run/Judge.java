@@ -23,6 +23,7 @@ final class Judge {
   private final ChangeFilter filter;
   private final boolean hasValueFilter;
   private final boolean hasSnapshotFilter;
+  private final boolean mayOmitValues;
 
   /**
    * A finding, and whether it is final. A finding that is not final can be the effect of a change
@@ -51,6 +52,7 @@ final class Judge {
     this.columns = columns;
     SourceSettings settings = nodes.get(0).collection().settings();
     this.filter = settings.filter();
+    this.mayOmitValues = !settings.omissions().of(collection).isEmpty();
     this.hasValueFilter = CollectionFilters.of(filter.matching(), collection).isPresent();
     this.hasSnapshotFilter =
         CollectionFilters.of(settings.start().filters(), collection).isPresent();
@@ -84,7 +86,9 @@ final class Judge {
   private List<String> otherValues(Row row, Row expected) {
     return IntStream.range(0, columns.size())
         .filter(
-            i -> row.values()[i] != expected.values()[i] && row.values()[i] != ValueHash.OMITTED)
+            i ->
+                row.values()[i] != expected.values()[i]
+                    && !(mayOmitValues && row.values()[i] == ValueHash.OMITTED))
         .mapToObj(columns::get)
         .toList();
   }
