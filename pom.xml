@@ -57,7 +57,7 @@
     <tests.tier>fast</tests.tier>
     <tests.tags>!(slow | long)</tests.tags>
     <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. -->
-    <tests.jvm.brief>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</tests.jvm.brief>
+    <tests.jvm.brief>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm.brief>
     <argLine>${tests.jvm.brief}</argLine>
     <!-- The name of a library on the module path. Gradle puts a jar without a name on the class path. -->
     <module.name></module.name>

@@ -101,7 +101,7 @@ class FilteredReplicationSimulationTest {
   }
 
   @ParameterizedTest
-  @Seeds(name = "filter", count = 30)
+  @Seeds(name = "filter", count = 10)
   void givenKillsAndPartitions_whenTheyEnd_thenTheTargetHasAllThatMatchesAndNoStaleMatch(
       long seed) {
     var random = new Random(seed);

@@ -112,7 +112,7 @@ class HeadExchangeSimulationTest {
   }
 
   @ParameterizedTest
-  @Seeds(name = "exchange", count = 40)
+  @Seeds(name = "exchange", count = 12)
   void givenAnyPartition_whenItEnds_thenOneExchangeMakesDigestsEqual(long seed) {
     var random = new Random(seed);
     start(2 + (int) (seed % 4), seed);

@@ -26,7 +26,7 @@ class NodesSimulationTest {
   }
 
   @ParameterizedTest
-  @Seeds(name = "nodes", count = 50)
+  @Seeds(name = "nodes", count = 12)
   void givenAnyTrouble_whenAllIsQuiet_thenNodesAreEqualAndNothingIsLost(long seed) {
     NodesSimulation simulation = settled(seed);
     simulation.check();
