@@ -51,8 +51,8 @@ class SourceRestoreSystemTest {
       Files.move(node.folder.resolve("data"), folder.resolve("lost"));
       backup(node, "restore");
       node.start();
-      List.of(unsure, trusting)
-          .forEach(source -> connect.call("PUT", "/connectors/" + source + "/resume", ""));
+      resume(connect, unsure);
+      resume(connect, trusting);
 
       awaitOps(unsure, "r", "c", "tombstone", "r", "r", "tombstone", "tombstone");
       create(node, 3);
@@ -93,6 +93,15 @@ class SourceRestoreSystemTest {
                 assertThat(connect.call("GET", path + "/status", ""))
                     .contains("STOPPED")
                     .doesNotContain("RUNNING"));
+  }
+
+  /**
+   * Resumes a source, and waits for its task. A standalone worker can deadlock if it gets this
+   * request while it starts the tasks of another connector.
+   */
+  private static void resume(ConnectApi connect, String source) {
+    connect.call("PUT", "/connectors/" + source + "/resume", "");
+    await().atMost(PATIENCE).until(() -> connect.isRunning(source));
   }
 
   private static void create(ExtraNode node, int n) throws InterruptedException {
