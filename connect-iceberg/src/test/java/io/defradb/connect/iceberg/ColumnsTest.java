@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.apache.iceberg.data.Record;
+import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.types.Types;
 import org.apache.iceberg.types.Types.NestedField;
 import org.apache.kafka.connect.data.Decimal;
@@ -24,6 +25,8 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ColumnsTest extends LakeFixture {
   private static final Schema TEXT = Schema.OPTIONAL_STRING_SCHEMA;
@@ -274,6 +277,30 @@ class ColumnsTest extends LakeFixture {
     topic.put("b", document("city", TEXT, "Bonn"));
     assertThatThrownBy(() -> lake.write(topic))
         .hasMessageContaining("the field city has no column");
+  }
+
+  /** The expected partitions count whole periods since 1970, as Iceberg's specification does. */
+  @ParameterizedTest
+  @CsvSource({
+    "hour, 1969-12-31T23:00:00.999999Z, -1",
+    "day, 1969-12-31T00:00:00.999999Z, -1",
+    "day, 1969-12-30T23:59:59.999999Z, -2",
+    "month, 1969-11-01T00:00:00.999999Z, -2",
+    "year, 1960-01-01T00:00:00.999999Z, -10",
+    "year, 1960-01-01T00:00:00Z, -10"
+  })
+  void givenATimeBefore1970_whenPartitioned_thenItsFileHasTheSpecifiedPartition(
+      String period, String time, int partition) throws Exception {
+    lake.settings.put("iceberg.tables.default-partition-by", period + "(born)");
+    topic.put("a", document("born", ZONED, time));
+
+    lake.write(topic);
+
+    try (var files = lake.table().newScan().filter(Expressions.equal("born", time)).planFiles()) {
+      assertThat(files)
+          .extracting(task -> task.file().partition().get(0, Integer.class))
+          .containsExactly(partition);
+    }
   }
 
   private static Struct document(String field, Schema schema, Object value) {

@@ -13,7 +13,6 @@ import java.util.Objects;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.PartitionKey;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.data.InternalRecordWrapper;
 import org.apache.iceberg.data.Record;
 import org.apache.iceberg.io.DataWriter;
 import org.apache.kafka.connect.data.Schema;
@@ -57,14 +56,12 @@ final class NewRows {
   private static Map<PartitionKey, List<Record>> rows(Table table, List<Change.Write> changes) {
     Map<Schema, RowMapping> mappings = new HashMap<>();
     Map<PartitionKey, List<Record>> partitions = new LinkedHashMap<>();
-    var key = new PartitionKey(table.spec(), table.schema());
-    var internal = new InternalRecordWrapper(table.schema().asStruct());
+    var keys = new PartitionKeys(table);
     for (Change.Write change : changes) {
       Schema fields = Objects.requireNonNull(change.document()).schema();
       Record row =
           mappings.computeIfAbsent(fields, schema -> new RowMapping(schema, table)).row(change);
-      key.partition(internal.wrap(row));
-      partitions.computeIfAbsent(key.copy(), partition -> new ArrayList<>()).add(row);
+      partitions.computeIfAbsent(keys.of(row), partition -> new ArrayList<>()).add(row);
     }
     return partitions;
   }
