@@ -24,11 +24,9 @@ public final class DefraIcebergSinkTask extends SinkTask {
   public void start(Map<String, String> config) {
     var settings = new IcebergSettings(config);
     var metrics = new IcebergMetrics();
-    task = new StartedTask(settings, context, metrics);
-    metrics.publish(
-        config.getOrDefault("name", ""),
-        config.getOrDefault(DefraIcebergSinkConnector.TASK_NUMBER, "0"),
-        context);
+    String number = config.getOrDefault(DefraIcebergSinkConnector.TASK_NUMBER, "0");
+    task = new StartedTask(settings, context, metrics, number.equals("0"));
+    metrics.publish(config.getOrDefault("name", ""), number, context);
   }
 
   @Override

@@ -49,6 +49,7 @@ final class StartedTask {
   private final LazyCatalog catalog;
   private final KeyCache cache;
   private final Broker broker;
+  private final DeletedTopics deletedTopics;
   private final Map<String, TopicSink> topics = new HashMap<>();
 
   /** The assigned partitions whose offsets are still to be read from their tables. */
@@ -69,13 +70,23 @@ final class StartedTask {
   /** The first error of a table, and the {@link System#nanoTime} at which it occurred. */
   private record Failure(String topic, ConnectException cause, long nanos) {}
 
-  StartedTask(IcebergSettings settings, SinkTaskContext context, IcebergMetrics metrics) {
+  /**
+   * Creates a task without partitions.
+   *
+   * @param isFirst whether this task does the checks that concern the whole connector
+   */
+  StartedTask(
+      IcebergSettings settings, SinkTaskContext context, IcebergMetrics metrics, boolean isFirst) {
     this.settings = settings;
     this.context = context;
     this.metrics = metrics;
     this.catalog = new LazyCatalog(settings.catalogName(), settings.catalogProperties());
     this.cache = new KeyCache(settings.keyCacheBytes());
     this.broker = new Broker(settings.brokerAccess());
+    this.deletedTopics = new DeletedTopics(settings, catalog, broker, LOG::warn);
+    if (isFirst) {
+      deletedTopics.suspectAll();
+    }
     context.timeout(POLL_MILLIS);
   }
 
@@ -107,6 +118,7 @@ final class StartedTask {
         }
       }
       names.forEach(topic -> run(topic, sink -> sink.maintain(hasTime)));
+      deletedTopics.step(names);
       if (failed.containsAll(topics.keySet())) {
         end(hasTime);
       }
@@ -245,6 +257,7 @@ final class StartedTask {
                 if (sink.committed().isEmpty()
                     && unplaced.stream().noneMatch(it -> it.topic().equals(topic))) {
                   topics.remove(topic);
+                  deletedTopics.suspect(topic);
                 }
               }
             });

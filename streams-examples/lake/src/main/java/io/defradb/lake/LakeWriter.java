@@ -25,6 +25,8 @@ import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Consumes change events from the Kafka topics with a given prefix, and writes each exactly once to
@@ -33,6 +35,7 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
  * one poll, and DuckDB sorts the keys of a sweep outside of it.
  */
 final class LakeWriter implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(LakeWriter.class);
   private static final Duration POLL = Duration.ofMillis(200);
   private static final Duration LOOK_FOR_TOPICS = Duration.ofSeconds(5);
 
@@ -46,6 +49,7 @@ final class LakeWriter implements AutoCloseable {
   private final Consumer<byte[], byte[]> consumer;
   private final Function<String, TopicLog> topics;
   private final Map<String, CollectionWriter> collections = new HashMap<>();
+  private final Set<String> deletedTopics = new HashSet<>();
   private long lookedAt = Long.MIN_VALUE;
 
   /**
@@ -141,7 +145,9 @@ final class LakeWriter implements AutoCloseable {
     lookedAt = now;
     Set<TopicPartition> assigned = new HashSet<>(consumer.assignment());
     Map<TopicPartition, Long> starts = new HashMap<>();
-    for (Map.Entry<String, List<PartitionInfo>> listed : consumer.listTopics().entrySet()) {
+    Map<String, List<PartitionInfo>> existing = consumer.listTopics();
+    warnOfDeletedTopics(existing.keySet());
+    for (Map.Entry<String, List<PartitionInfo>> listed : existing.entrySet()) {
       String topic = listed.getKey();
       List<Integer> added =
           listed.getValue().stream()
@@ -158,6 +164,20 @@ final class LakeWriter implements AutoCloseable {
       assigned.addAll(starts.keySet());
       consumer.assign(assigned);
       starts.forEach(consumer::seek);
+    }
+  }
+
+  /** Warns once of each collection in the folder whose topic is gone. */
+  private void warnOfDeletedTopics(Set<String> existing) throws IOException {
+    deletedTopics.removeAll(existing);
+    for (String collection : WriterState.collectionsIn(folder)) {
+      String topic = prefix + collection;
+      if (!existing.contains(topic) && deletedTopics.add(topic)) {
+        LOG.warn(
+            "The topic {} does not exist. If it was deleted, the files of {} lack the records that were not read. If the source still publishes the collection, delete the source's offsets",
+            topic,
+            collection);
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,19 @@ record WriterState(
     return Files.exists(file)
         ? json.readValue(Files.readAllBytes(file), WriterState.class)
         : new WriterState(null, 0, Map.of(), List.of(), PendingSweeps.NONE, 0);
+  }
+
+  /** Returns the names of the collections that have a state in a lake's folder. */
+  static List<String> collectionsIn(Path folder) throws IOException {
+    if (!Files.isDirectory(folder)) {
+      return List.of();
+    }
+    try (Stream<Path> entries = Files.list(folder)) {
+      return entries
+          .filter(entry -> Files.exists(entry.resolve(FILE)))
+          .map(entry -> entry.getFileName().toString())
+          .toList();
+    }
   }
 
   void write(Path collection, ObjectMapper json) throws IOException {

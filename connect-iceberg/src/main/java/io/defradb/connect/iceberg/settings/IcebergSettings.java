@@ -15,10 +15,12 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.connect.sink.SinkTask;
 
 /** The validated settings of an Iceberg connector. */
 public final class IcebergSettings {
@@ -116,6 +118,23 @@ public final class IcebergSettings {
       }
     }
     throw invalid(IcebergConfigDef.TABLES, "no route-regex matches the topic " + topic);
+  }
+
+  /** Returns the namespaces of the tables, except those that depend on the topic. */
+  public List<Namespace> namespaces() {
+    return tables().stream()
+        .map(table -> TableIdentifier.parse(table).namespace())
+        .filter(namespace -> !namespace.toString().contains("${"))
+        .distinct()
+        .toList();
+  }
+
+  public boolean isSubscribedTo(String topic) {
+    String regex = originals.getOrDefault(SinkTask.TOPICS_REGEX_CONFIG, "").strip();
+    return regex.isEmpty()
+        ? List.of(originals.getOrDefault(SinkTask.TOPICS_CONFIG, "").strip().split("\\s*,\\s*"))
+            .contains(topic)
+        : topic.matches(regex);
   }
 
   public TableOptions optionsOf(TableIdentifier table) {

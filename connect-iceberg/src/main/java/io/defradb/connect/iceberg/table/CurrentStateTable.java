@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.Catalog;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.exceptions.NoSuchNamespaceException;
@@ -40,6 +41,9 @@ public final class CurrentStateTable {
   private final UnmarkedSnapshots unmarked;
   private final Map<Schema, RowMapping> mappings = new HashMap<>();
   private @Nullable Commits commits;
+
+  /** Whether the name and the catalog of the loaded table were recorded. */
+  private boolean isRecorded;
 
   /**
    * Says how far a table has read its topic.
@@ -71,6 +75,13 @@ public final class CurrentStateTable {
     this.maintenance = new Maintenance(options, counters);
     this.sweep = new Sweep(options, counters);
     this.unmarked = new UnmarkedSnapshots(counters);
+  }
+
+  /** Returns the topic that a table has read; empty for a table that no writer has written. */
+  public static Optional<String> findTopic(Table table) {
+    return table.currentSnapshot() == null || table.schema().findField(Columns.SEQ) == null
+        ? Optional.empty()
+        : Optional.ofNullable(new TableVersion(table).position().topic());
   }
 
   /** Creates the table without columns for fields, unless it exists. */
@@ -115,7 +126,10 @@ public final class CurrentStateTable {
     if (document != null && !mappings.containsKey(document)) {
       Commits table = loadOrCreate(document.fields());
       table.retry(version -> evolve(version, document.fields()));
-      TableCopies.recordName(name, table.live());
+      if (!isRecorded) {
+        TableCopies.record(catalog.get(), name, table.live(), false);
+        isRecorded = true;
+      }
       RowMapping mapping =
           table.retry(
               version -> {
@@ -204,6 +218,7 @@ public final class CurrentStateTable {
       cache.retain(commits.live().name(), location -> false);
     }
     commits = null;
+    isRecorded = false;
     mappings.clear();
   }
 

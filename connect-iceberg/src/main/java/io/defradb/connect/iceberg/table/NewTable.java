@@ -50,13 +50,16 @@ final class NewTable {
       }
     }
     try {
-      return catalog
-          .buildTable(name, columns)
-          .withPartitionSpec(spec)
-          .withProperties(DEFAULTS)
-          .withProperty(TableCopies.PROPERTY, name.toString())
-          .withProperties(options.properties())
-          .create();
+      Table table =
+          catalog
+              .buildTable(name, columns)
+              .withPartitionSpec(spec)
+              .withProperties(DEFAULTS)
+              .withProperty(TableCopies.NAME, name.toString())
+              .withProperties(options.properties())
+              .create();
+      TableCopies.record(catalog, name, table, true);
+      return table;
     } catch (AlreadyExistsException e) {
       return catalog.loadTable(name);
     }
