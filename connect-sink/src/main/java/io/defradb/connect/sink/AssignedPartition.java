@@ -18,11 +18,6 @@ final class AssignedPartition {
   private final TopicPartition id;
   private Phase phase = new Unopened(OptionalLong.empty());
 
-  /** The offset after the node's position, or after the last delivered record. */
-  private OptionalLong expected = OptionalLong.empty();
-
-  private long usualGap;
-
   private sealed interface Phase permits Unopened, Unproven, RewindDue, Seeking, Delivering {
     /** Returns the offset that delivery to a possible other node had reached; 0 = none. */
     default long reached() {
@@ -93,8 +88,6 @@ final class AssignedPartition {
    */
   KnownPosition open(KnownPosition known, NodeChange nodeChange) {
     OptionalLong next = phase instanceof Unopened unopened ? unopened.next : OptionalLong.empty();
-    usualGap = 0;
-    expected = known.isStored() ? OptionalLong.of(known.offset() + 1) : OptionalLong.empty();
     if (known.deliveredFrom().isPresent()) {
       phase = new Seeking(0);
       return known;
@@ -129,25 +122,8 @@ final class AssignedPartition {
     return phase instanceof Unproven && first == 0 ? Verdict.ACCEPT : Verdict.IGNORE;
   }
 
-  /**
-   * Notes the offset of a delivered record, and returns the size of the gap before it if that
-   * deserves a warning. Transactions and compaction leave many gaps, so a later gap must be more
-   * than twice as large as the last reported gap.
-   */
-  long gapBefore(long offset) {
-    long gap = Math.max(0, offset - expected.orElse(offset));
-    expected = OptionalLong.of(Math.max(offset + 1, expected.orElse(0)));
-    if (gap <= usualGap) {
-      return 0;
-    }
-    usualGap = 2 * gap;
-    return gap;
-  }
-
   /** Ends the search for another node, because records were accepted. */
   void accepted() {
-    usualGap = Math.max(usualGap, 1); // the marker of a transaction
-
     phase = new Delivering(0);
   }
 

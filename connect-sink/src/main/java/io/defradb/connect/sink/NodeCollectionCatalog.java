@@ -13,8 +13,10 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -36,6 +38,7 @@ final class NodeCollectionCatalog implements CollectionCatalog {
   private final Map<String, Optional<CollectionSchema>> shapes = new HashMap<>();
   private final Map<String, Long> refreshedAt = new HashMap<>();
   private final Map<String, Optional<String>> targets = new HashMap<>();
+  private final Set<String> created = new HashSet<>();
   private long refusals;
   private String feedId = "";
   private @Nullable Map<String, Long> restoredFrom;
@@ -83,6 +86,9 @@ final class NodeCollectionCatalog implements CollectionCatalog {
     Optional<DefraException> refused = change(() -> route.addSchema(sdl(schema)));
     CollectionSchema shape = fetch(schema.name());
     if (shape != null) {
+      if (refused.isEmpty()) {
+        created.add(schema.name());
+      }
       return shape;
     }
     DefraException refusal =
@@ -95,6 +101,11 @@ final class NodeCollectionCatalog implements CollectionCatalog {
           "the node rejects the collection", Map.of("Collection", schema.name()), refusal);
     }
     throw StartedSink.unreachable(refusal);
+  }
+
+  /** Returns true once for a collection that this task has created. */
+  boolean takeCreated(String collection) {
+    return created.remove(collection);
   }
 
   private static boolean isInvalid(DefraException refusal) {

@@ -60,6 +60,7 @@ final class StartedSink implements AutoCloseable {
   private final RecordMapper mapper;
   private final Map<String, RecordMapper> topicMappers = new HashMap<>();
   private final Map<TopicPartition, AssignedPartition> assigned = new LinkedHashMap<>();
+  private final Map<TopicPartition, ContinuityWarnings> warnings = new HashMap<>();
   private final DuplicateIncrementGuard counted;
   private final RestoreWatch restores;
   private final RestoredCounters restoredCounters;
@@ -165,6 +166,12 @@ final class StartedSink implements AutoCloseable {
       throw new IllegalStateException("no position for " + partition.id());
     }
     KnownPosition begun = partition.open(known, settings.nodeChange());
+    String topic = partition.id().topic();
+    boolean hasVersions = !settings.topics().getOrDefault(topic, settings).versionField().isEmpty();
+    closeWarnings(partition.id());
+    warnings.put(
+        partition.id(),
+        new ContinuityWarnings(partition.id(), known, hasVersions, System::nanoTime, LOG::warn));
     if (partition.isUnproven() || restoredCounters.isWatched(partition.id())) {
       context.requestCommit(); // the commit shows the consumer group's position
     }
@@ -204,10 +211,18 @@ final class StartedSink implements AutoCloseable {
   void close(Collection<TopicPartition> partitions) {
     partitions.forEach(writers::close);
     assigned.keySet().removeAll(partitions);
+    partitions.forEach(this::closeWarnings);
     counted.close(partitions);
     restores.closed(partitions);
     restoredCounters.close(partitions);
     failed.close(partitions);
+  }
+
+  private void closeWarnings(TopicPartition partition) {
+    ContinuityWarnings closed = warnings.remove(partition);
+    if (closed != null) {
+      closed.close();
+    }
   }
 
   /**
@@ -251,10 +266,9 @@ final class StartedSink implements AutoCloseable {
     }
     Map<AssignedPartition, List<PendingRecord>> delivery = acceptedRecords(records);
     metrics.taken(delivery.values().stream().mapToInt(List::size).sum());
-    delivery.forEach((partition, pending) -> warnOfGap(partition, pending.get(0).offset()));
     delivery.keySet().forEach(AssignedPartition::accepted);
-    delivery.forEach(
-        (partition, pending) -> pending.forEach(it -> warnOfGap(partition, it.offset())));
+    delivery.forEach(this::checkContinuity);
+    warnings.values().forEach(ContinuityWarnings::flush);
     delivery.forEach(this::queue);
     writers.flush();
     // A failed delivery is repeated, and records from after a seek would be skipped in it.
@@ -263,16 +277,9 @@ final class StartedSink implements AutoCloseable {
     applyBackPressure();
   }
 
-  private static void warnOfGap(AssignedPartition partition, long first) {
-    long gap = partition.gapBefore(first);
-    if (gap > 0) {
-      LOG.warn(
-          "{} continues at offset {} instead of {}. Unless compaction, transactions or filters have left this"
-              + " gap, retention has deleted records that the node lacks: send the current rows again",
-          partition.id(),
-          first,
-          first - gap);
-    }
+  private void checkContinuity(AssignedPartition partition, List<PendingRecord> records) {
+    ContinuityWarnings continuity = requireNonNull(warnings.get(partition.id()));
+    records.forEach(it -> continuity.check(it.record()));
   }
 
   /** Switches hubs also without new records, because the lost hub may have had the last ones. */
@@ -425,6 +432,10 @@ final class StartedSink implements AutoCloseable {
       Operation operation =
           topicMappers.getOrDefault(record.originalTopic(), mapper).map(record).orElse(null);
       if (operation != null) {
+        if (collections.takeCreated(operation.collection())) {
+          requireNonNull(warnings.get(PendingRecord.partition(record)))
+              .created(operation.collection());
+        }
         counted.check(PendingRecord.partition(record), record.originalKafkaOffset(), operation);
         restoredCounters.check(
             PendingRecord.partition(record), record.originalKafkaOffset(), operation);

@@ -47,7 +47,9 @@ final class StoredPositions {
       Map<TopicPartition, KnownPosition> known = new HashMap<>();
       for (TopicPartition assigned : partitions) {
         TopicIdentity topic = topics.computeIfAbsent(assigned.topic(), identities::of);
-        known.put(assigned, known(stored.get(assigned), topic, answer.feedId()));
+        known.put(
+            assigned,
+            known(stored.get(assigned), topic, answer.feedId()).among(assigned, answer.stored()));
       }
       return known;
     } catch (InterruptedException e) {

@@ -74,19 +74,6 @@ class AssignedPartitionTest {
     assertThat(orders.decide(0)).isEqualTo(Verdict.REFUSE);
   }
 
-  @Test
-  void givenAStoredPosition_whenTheTopicContinuesAfterIt_thenOnlyGrowingGapsAreReported() {
-    orders.open(KnownPosition.stored(TopicIdentity.UNKNOWN, "f", 41, "digest"), NodeChange.FAIL);
-    assertThat(orders.gapBefore(41)).isZero();
-    assertThat(orders.gapBefore(42)).isZero();
-    assertThat(orders.gapBefore(46)).isEqualTo(3);
-
-    orders.accepted();
-
-    assertThat(orders.gapBefore(50)).isZero();
-    assertThat(orders.gapBefore(151)).isEqualTo(100);
-  }
-
   private void rewindFrom(long offset) {
     orders.beginsAt(offset);
     assertThat(orders.isRewindDue()).isTrue();

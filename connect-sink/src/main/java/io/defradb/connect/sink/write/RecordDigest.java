@@ -7,6 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Struct;
@@ -49,6 +50,12 @@ final class RecordDigest {
     return storedTime.equals(NO_TIME) || deliveredTime.equals(NO_TIME)
         ? content(stored).equals(content(delivered))
         : storedTime.equals(deliveredTime);
+  }
+
+  /** Returns the timestamp of a digest's record, if it has one. */
+  static OptionalLong millis(String digest) {
+    String time = time(digest);
+    return time.matches("\\d{1,18}") ? OptionalLong.of(Long.parseLong(time)) : OptionalLong.empty();
   }
 
   private static String time(String digest) {
