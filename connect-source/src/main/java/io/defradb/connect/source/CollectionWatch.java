@@ -7,6 +7,7 @@ import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.source.settings.CollectionSelector;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
+import io.defradb.connect.source.settings.Views;
 import io.defradb.error.DefraException;
 import java.time.Clock;
 import java.time.Duration;
@@ -14,8 +15,10 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +42,7 @@ final class CollectionWatch implements AutoCloseable {
   private final AtomicLong failures = new AtomicLong();
   private final Thread thread;
   private final Map<String, Long> missingSince = new HashMap<>();
+  private final Set<String> reportedViews = ConcurrentHashMap.newKeySet();
   private List<String> known = List.of();
   private volatile boolean hasReadDrops;
 
@@ -63,7 +67,12 @@ final class CollectionWatch implements AutoCloseable {
     List<String> names = new ArrayList<>();
     try {
       for (JsonNode collection : get("/collections")) {
-        names.add(collection.path("schema").path("Name").asText());
+        String name = collection.path("schema").path("Name").asText();
+        if (!Views.isView(collection)) {
+          names.add(name);
+        } else if (choice.has(name) && reportedViews.add(name)) {
+          LOG.warn(Views.explain(name));
+        }
       }
       if (!hasReadDrops) {
         readDrops();

@@ -15,6 +15,7 @@ import io.defradb.connect.source.settings.SourceConfigDef;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceValidation;
 import io.defradb.connect.source.settings.UnsafeSettings;
+import io.defradb.connect.source.settings.Views;
 import io.defradb.connect.source.topic.TopicNames;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -179,7 +180,11 @@ public final class DefraSourceConnector extends SourceConnector {
       List<JsonNode> schemas = new ArrayList<>();
       for (String collection : settings.collections()) {
         try {
-          schemas.add(client.collection(collection).path("schema"));
+          JsonNode found = client.collection(collection);
+          schemas.add(found.path("schema"));
+          if (Views.isView(found)) { // Releases have accepted its name.
+            LOG.warn(Views.explain(collection));
+          }
         } catch (DefraException e) {
           if (e.code() != ErrorCode.COLLECTION_NOT_FOUND) {
             throw e;
@@ -193,7 +198,9 @@ public final class DefraSourceConnector extends SourceConnector {
       if (!settings.choice().isFixed()) {
         for (JsonNode found : client.call("GET", "/collections", null)) {
           schemas.add(found.path("schema"));
-          present.add(found.path("schema").path("Name").asText());
+          if (!Views.isView(found)) {
+            present.add(found.path("schema").path("Name").asText());
+          }
         }
       }
       settings.guardrail().check(config, settings.choice().of(present).size());

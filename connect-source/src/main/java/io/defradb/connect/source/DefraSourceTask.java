@@ -26,6 +26,7 @@ public final class DefraSourceTask extends SourceTask {
   private final AtomicBoolean hasDroppedHeartbeat = new AtomicBoolean();
   private final List<StartedSource> started = new ArrayList<>();
   private final Acknowledgements acknowledgements = new Acknowledgements();
+  private final ReusedOffsets reusedOffsets = new ReusedOffsets();
 
   @Override
   public String version() {
@@ -56,6 +57,13 @@ public final class DefraSourceTask extends SourceTask {
   @Override
   public void commitRecord(SourceRecord record, @Nullable RecordMetadata metadata) {
     acknowledgements.acknowledge(record, metadata != null);
+    if (metadata != null && reusedOffsets.hasGoneBack(metadata)) {
+      LOG.warn(
+          "{}-{} has gone back to offset {}: the topic was created again, or the broker has lost records. Copies that had not read them, and new copies, lack those events. Stop the connector, delete its offsets, and resume it",
+          metadata.topic(),
+          metadata.partition(),
+          metadata.offset());
+    }
     if (metadata == null
         && Heartbeats.isHeartbeat(record)
         && !hasDroppedHeartbeat.getAndSet(true)) {

@@ -5,6 +5,7 @@ import io.defradb.compare.run.Failures;
 import io.defradb.compare.run.Repair;
 import io.defradb.compare.run.Result;
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.Views;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
@@ -290,7 +291,12 @@ public final class CompareCommand implements Callable<Integer> {
       if (!settings.choice().has(name)) {
         throw new IllegalArgumentException("The source connector does not read " + name);
       }
-      if (collections.isEmpty() && !tables.reads(settings.topic(name))) {
+      if (nodes.isView(name)) {
+        if (!collections.isEmpty() || settings.choice().isFixed()) {
+          throw new IllegalArgumentException(Views.explain(name));
+        }
+        notes.add(Views.explain(name));
+      } else if (collections.isEmpty() && !tables.reads(settings.topic(name))) {
         notes.add(name + " was not compared, because the writer does not read its topic.");
       } else {
         selected.add(name);

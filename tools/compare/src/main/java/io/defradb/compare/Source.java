@@ -6,6 +6,8 @@ import io.defradb.connect.hubs.Hub;
 import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.source.settings.HubGroups;
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.Views;
+import io.defradb.error.DefraException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +52,14 @@ final class Source {
     return IntStream.range(0, groups.stream().mapToInt(List::size).max().orElse(0))
         .mapToObj(i -> groups.stream().map(hubs -> hubs.get(i % hubs.size())).toList())
         .toList();
+  }
+
+  boolean isView(String name) throws InterruptedException {
+    try {
+      return Views.isView(groups.get(0).get(0).hub().client().collection(name));
+    } catch (DefraException e) { // The comparison reports a missing collection or right.
+      return false;
+    }
   }
 
   SortedSet<String> collections() throws InterruptedException {

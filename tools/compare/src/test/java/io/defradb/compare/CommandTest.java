@@ -86,6 +86,22 @@ class CommandTest {
   }
 
   @Test
+  void givenAView_whenTheSourceSelectsIt_thenItIsNeverCalledEqual() throws Exception {
+    Map<String, String> view =
+        Map.of("Query", "User { name }", "SDL", "type Names { name: String }");
+    HUB.client().call("POST", "/view", Pipeline.JSON.writeValueAsBytes(view));
+    try (var pipeline = new Pipeline(HUB, Kind.CATALOG, folder)) {
+      for (String selection : List.of("Names", "Nam.*")) {
+        Outcome outcome =
+            Pipeline.run(pipeline.arguments("--set", "collection.include.list=" + selection));
+        assertThat(outcome.exitCode()).as(outcome.text()).isEqualTo(2);
+        assertThat(outcome.text())
+            .contains(selection.equals("Names") ? "Names is a view" : "reads no collection");
+      }
+    }
+  }
+
+  @Test
   void givenASchedule_whenARunFails_thenTheMetricsOfTheAlertsKeepTheLastResult() throws Exception {
     Pipeline.create(HUB.client(), "Ann");
     try (var pipeline = new Pipeline(HUB, Kind.CATALOG, folder)) {

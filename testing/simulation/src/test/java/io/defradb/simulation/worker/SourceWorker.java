@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** Drives the task of the source connector as a worker does, and stores its offsets. */
 public final class SourceWorker implements SourceTaskContext, OffsetStorageReader {
   private static final RecordMetadata IN_KAFKA =
-      new RecordMetadata(new TopicPartition("any", 0), 0, 0, 0, 0, 0);
+      new RecordMetadata(new TopicPartition("any", 0), -1, 0, 0, 0, 0);
 
   /** A task has nothing to send when so many polls in a row are empty. */
   private static final int EMPTY_POLLS = 3;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SourceMember {
   private static final RecordMetadata IN_KAFKA =
-      new RecordMetadata(new TopicPartition("any", 0), 0, 0, 0, 0, 0);
+      new RecordMetadata(new TopicPartition("any", 0), -1, 0, 0, 0, 0);
 
   private final Map<String, String> settings;
   private final Random random;
