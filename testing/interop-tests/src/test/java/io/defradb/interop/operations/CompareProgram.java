@@ -53,6 +53,15 @@ final class CompareProgram {
     assertThat(result.code()).as(result.toString()).isZero();
   }
 
+  /** Returns the result of the only table, after asserting the exit code. */
+  JsonNode compareOne(String options, int exitCode) throws Exception {
+    Programs.Result result = run(options);
+    assertThat(result.code()).as(result.toString()).isEqualTo(exitCode);
+    JsonNode tables = new ObjectMapper().readTree(result.out()).path("tables");
+    assertThat(tables).hasSize(1);
+    return tables.get(0);
+  }
+
   private Programs.Result run(String options) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(WorkerProcess.HOME.resolve("bin/defradb-compare").toString());

@@ -43,6 +43,12 @@ final class Connector {
     call("PUT", "/config", settings);
   }
 
+  /** Creates the connector with more or other settings. */
+  void create(Map<String, String> changed) {
+    settings.putAll(changed);
+    create();
+  }
+
   /** Returns when the tasks have ended, and no status of theirs is left. */
   void stop() {
     call("PUT", "/stop", "");

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,8 @@ import org.apache.avro.file.DataFileStream;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.Catalog;
+import org.apache.iceberg.data.IcebergGenerics;
+import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.io.FileInfo;
 import org.apache.iceberg.io.SupportsPrefixOperations;
 
@@ -107,6 +110,23 @@ final class Tables implements AutoCloseable {
   void compactAndExpireByPyIceberg() throws Exception {
     IcebergReaders.runPython(
         "maintain.py", s3, List.of(Integer.toString(postgres.port()), "compact"), folder);
+  }
+
+  /** Has PyIceberg change the level of a customer, and returns the row's DocID. */
+  String plantWrongLevel(String name) throws Exception {
+    List<String> arguments = List.of(Integer.toString(postgres.port()), name);
+    return IcebergReaders.runPython("plant.py", s3, arguments, folder).strip();
+  }
+
+  List<Object> levelsOf(String name) throws IOException {
+    List<Object> levels = new ArrayList<>();
+    try (var rows =
+        IcebergGenerics.read(load(Dataset.CUSTOMER))
+            .where(Expressions.equal("name", name))
+            .build()) {
+      rows.forEach(row -> levels.add(row.getField("level")));
+    }
+    return levels;
   }
 
   private static Rows fields(List<Map<String, String>> rows) {
