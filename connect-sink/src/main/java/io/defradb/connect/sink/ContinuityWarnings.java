@@ -13,6 +13,7 @@ import org.apache.kafka.connect.sink.SinkRecord;
  */
 final class ContinuityWarnings {
   private static final long REPORT_PAUSE_NANOS = Duration.ofMinutes(10).toNanos();
+  private static final long POSITION_WAIT_NANOS = Duration.ofMinutes(1).toNanos();
 
   private final TopicPartition id;
   private final KnownPosition opened;
@@ -23,6 +24,10 @@ final class ContinuityWarnings {
   /** The offset after the node's position or after the last delivered record; 0 = neither. */
   private long expected;
 
+  /** Whether the sink has asked for the record at the node's position, and has got no record. */
+  private boolean isPositionAwaited;
+
+  private long awaitedSinceNanos;
   private boolean hasDelivered;
   private long reportedGap;
   private long reportedAtNanos;
@@ -45,6 +50,8 @@ final class ContinuityWarnings {
     this.nanoTime = nanoTime;
     this.log = log;
     this.expected = opened.offset() + 1;
+    this.isPositionAwaited = !opened.digest().isEmpty();
+    this.awaitedSinceNanos = nanoTime.getAsLong();
   }
 
   void check(SinkRecord record) {
@@ -62,6 +69,7 @@ final class ContinuityWarnings {
     }
     expected = Math.max(offset + 1, expected);
     hasDelivered = true;
+    isPositionAwaited = false;
   }
 
   /**
@@ -81,10 +89,34 @@ final class ContinuityWarnings {
     }
   }
 
-  /** Reports the gaps that were added up, if that is due. */
-  void flush() {
-    if (unreportedOffsets > 0 && nanoTime.getAsLong() - reportedAtNanos >= REPORT_PAUSE_NANOS) {
+  /**
+   * Reports the gaps that were added up, and a position whose record does not come, if that is due.
+   *
+   * @param isPaused whether the task itself holds the partition's records back
+   */
+  void flush(boolean isPaused) {
+    long now = nanoTime.getAsLong();
+    if (unreportedOffsets > 0 && now - reportedAtNanos >= REPORT_PAUSE_NANOS) {
       close();
+    }
+    if (isPaused) {
+      awaitedSinceNanos = now;
+    } else if (isPositionAwaited && now - awaitedSinceNanos >= POSITION_WAIT_NANOS) {
+      isPositionAwaited = false;
+      log.accept(
+          ("%s has not delivered offset %d again, which the node has stored last. If retention has"
+                  + " also deleted later records, the node lacks them: send the current rows again."
+                  + " With admin.bootstrap.servers, the task can tell")
+              .formatted(id, opened.offset()));
+    }
+  }
+
+  /** Notes the first offset that the broker has. */
+  void beginsAt(long offset) {
+    isPositionAwaited = false;
+    if (expected > 0 && offset > expected) {
+      checkGap(offset);
+      expected = offset;
     }
   }
 

@@ -53,6 +53,7 @@ final class StartedSink implements AutoCloseable {
   private final SinkTaskContext context;
   private final IngestClient route;
   private final TopicIdentities identities;
+  private final @Nullable TopicBeginnings beginnings;
   private final StoredPositions positions;
   private final PartitionWriters writers;
   private final NodeCollectionCatalog collections;
@@ -93,6 +94,7 @@ final class StartedSink implements AutoCloseable {
         new SinkMetrics(settings.sink(), settings.task(), Clock.systemUTC(), System::nanoTime);
     metrics.showIn(context);
     this.identities = new TopicIdentities(settings.adminClient());
+    this.beginnings = identities.beginnings();
     this.positions = new StoredPositions(settings, route, identities);
     this.restores = new RestoreWatch(settings, route);
     this.restoredCounters = new RestoredCounters(settings, route);
@@ -268,7 +270,7 @@ final class StartedSink implements AutoCloseable {
     metrics.taken(delivery.values().stream().mapToInt(List::size).sum());
     delivery.keySet().forEach(AssignedPartition::accepted);
     delivery.forEach(this::checkContinuity);
-    warnings.values().forEach(ContinuityWarnings::flush);
+    checkIdlePartitions();
     delivery.forEach(this::queue);
     writers.flush();
     // A failed delivery is repeated, and records from after a seek would be skipped in it.
@@ -280,6 +282,21 @@ final class StartedSink implements AutoCloseable {
   private void checkContinuity(AssignedPartition partition, List<PendingRecord> records) {
     ContinuityWarnings continuity = requireNonNull(warnings.get(partition.id()));
     records.forEach(it -> continuity.check(it.record()));
+  }
+
+  private void checkIdlePartitions() {
+    boolean isHeld = isPaused || isOpening();
+    warnings.values().forEach(it -> it.flush(isHeld));
+    if (beginnings != null) {
+      beginnings.poll(
+          warnings.keySet(),
+          (partition, offset) -> {
+            ContinuityWarnings continuity = warnings.get(partition);
+            if (continuity != null) {
+              continuity.beginsAt(offset);
+            }
+          });
+    }
   }
 
   /** Switches hubs also without new records, because the lost hub may have had the last ones. */

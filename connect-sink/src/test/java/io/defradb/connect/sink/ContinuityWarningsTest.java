@@ -29,7 +29,7 @@ class ContinuityWarningsTest {
     ContinuityWarnings warnings = open(AT_41, false);
     for (long offset : List.of(41L, 42L, 46L, 48L, 52L, 58L, 159L)) {
       warnings.check(record(offset, 0));
-      warnings.flush();
+      warnings.flush(false);
     }
     assertThat(log)
         .map(line -> line.split("\\.")[0])
@@ -38,7 +38,7 @@ class ContinuityWarningsTest {
             "orders-1 continues at offset 159 instead of 59");
 
     nanos += Duration.ofMinutes(10).toNanos();
-    warnings.flush();
+    warnings.flush(false);
     warnings.close();
 
     assertThat(log).hasSize(3).last().asString().contains("skipped 8 further offsets before 160");
@@ -49,6 +49,33 @@ class ContinuityWarningsTest {
     open(AT_41, false).check(record(43, 0));
 
     assertThat(log).singleElement().asString().contains("43 instead of 42");
+  }
+
+  @Test
+  void givenAnIdlePartition_whenTheBrokerBeginsAfterThePosition_thenItIsReportedOnce() {
+    ContinuityWarnings warnings = open(AT_41, false);
+    warnings.beginsAt(42);
+    warnings.beginsAt(62);
+    warnings.beginsAt(62);
+    warnings.check(record(62, 0));
+    warnings.close();
+
+    assertThat(log).singleElement().asString().contains("62 instead of 42");
+  }
+
+  @Test
+  void givenThatThePositionsRecordDoesNotCome_whenTheTaskIsNotPaused_thenItIsReportedOnce() {
+    ContinuityWarnings warnings = open(AT_41, false);
+    nanos += Duration.ofMinutes(5).toNanos();
+    warnings.flush(true);
+    warnings.flush(false);
+    assertThat(log).isEmpty();
+
+    nanos += Duration.ofMinutes(1).toNanos();
+    warnings.flush(false);
+    warnings.flush(false);
+
+    assertThat(log).singleElement().asString().contains("has not delivered offset 41 again");
   }
 
   @ParameterizedTest
