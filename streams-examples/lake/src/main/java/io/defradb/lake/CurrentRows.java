@@ -113,6 +113,11 @@ public final class CurrentRows implements Closeable {
         .forEach((column, type) -> types.put(column, storedTypes.getOrDefault(column, type)));
   }
 
+  /** Returns the names of the collections that have files in a lake's folder. */
+  public static List<String> collections(Path lake) throws IOException {
+    return Lake.collections(lake);
+  }
+
   public boolean exists() {
     return exists;
   }

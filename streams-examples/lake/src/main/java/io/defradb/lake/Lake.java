@@ -89,6 +89,10 @@ final class Lake implements AutoCloseable {
    * table, are ignored.
    */
   List<String> collections() throws IOException {
+    return collections(folder);
+  }
+
+  static List<String> collections(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
       return List.of();
     }

@@ -21,6 +21,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -284,10 +286,17 @@ public final class CompareCommand implements Callable<Integer> {
   }
 
   private List<String> selectCollections(Source nodes, Tables tables, List<String> notes)
-      throws InterruptedException {
+      throws IOException, InterruptedException {
     SourceSettings settings = nodes.settings();
+    SortedSet<String> known = new TreeSet<>();
+    if (collections.isEmpty()) {
+      known.addAll(nodes.collections());
+      if (table.isEmpty() && !settings.choice().isFixed()) { // The node may have lost collections.
+        known.addAll(settings.choice().of(tables.collections(settings::topic)));
+      }
+    }
     List<String> selected = new ArrayList<>();
-    for (String name : collections.isEmpty() ? nodes.collections() : collections) {
+    for (String name : collections.isEmpty() ? known : collections) {
       if (!settings.choice().has(name)) {
         throw new IllegalArgumentException("The source connector does not read " + name);
       }

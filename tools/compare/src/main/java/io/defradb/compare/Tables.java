@@ -6,12 +6,21 @@ import io.defradb.compare.table.ParquetFolder;
 import io.defradb.connect.consumer.SweepRule;
 import io.defradb.connect.iceberg.LazyCatalog;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
+import io.defradb.connect.iceberg.table.CurrentStateTable;
+import io.defradb.lake.CurrentRows;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.TableIdentifier;
+import org.apache.iceberg.exceptions.ForbiddenException;
+import org.apache.iceberg.exceptions.NoSuchNamespaceException;
 
 /** Finds the table of each topic, as its writer does. */
 sealed interface Tables extends AutoCloseable {
@@ -20,6 +29,11 @@ sealed interface Tables extends AutoCloseable {
   /** Returns whether the writer reads a topic. */
   default boolean reads(String topic) {
     return true;
+  }
+
+  /** Returns the collections that have tables, as the last parts of their topics' names. */
+  default List<String> collections(UnaryOperator<String> topicOf) throws IOException {
+    return List.of();
   }
 
   /** Returns a transform of the writer that may change values; empty if there is none. */
@@ -60,11 +74,38 @@ sealed interface Tables extends AutoCloseable {
 
     @Override
     public boolean reads(String topic) {
-      String names = config.getOrDefault("topics", "");
-      String regex = config.getOrDefault("topics.regex", "").strip();
-      return names.isBlank()
-          ? regex.isEmpty() || topic.matches(regex)
-          : Stream.of(names.split(",", -1)).map(String::strip).anyMatch(topic::equals);
+      return settings.isSubscribedTo(topic);
+    }
+
+    @Override
+    public List<String> collections(UnaryOperator<String> topicOf) {
+      List<String> names = new ArrayList<>();
+      for (Namespace namespace : settings.namespaces()) {
+        for (TableIdentifier table : list(namespace)) {
+          String topic = findTopic(table).orElse("");
+          String name = topic.substring(topic.lastIndexOf('.') + 1);
+          if (!name.isEmpty() && topicOf.apply(name).equals(topic)) {
+            names.add(name);
+          }
+        }
+      }
+      return names;
+    }
+
+    private List<TableIdentifier> list(Namespace namespace) {
+      try {
+        return catalog.get().listTables(namespace);
+      } catch (NoSuchNamespaceException | ForbiddenException e) {
+        return List.of();
+      }
+    }
+
+    private Optional<String> findTopic(TableIdentifier table) {
+      try {
+        return CurrentStateTable.findTopic(catalog.get().loadTable(table));
+      } catch (RuntimeException e) { // The namespace can have tables of other programs.
+        return Optional.empty();
+      }
     }
 
     @Override
@@ -130,6 +171,11 @@ sealed interface Tables extends AutoCloseable {
           });
       String name = table.isEmpty() ? topic.substring(topic.lastIndexOf('.') + 1) : table;
       return new ParquetFolder(lake.resolve(name), replacingFeed, converter);
+    }
+
+    @Override
+    public List<String> collections(UnaryOperator<String> topicOf) throws IOException {
+      return CurrentRows.collections(lake);
     }
   }
 }

@@ -251,6 +251,21 @@ class WrongRowsTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CATALOG", "LAKE"})
+  void givenAPatternAndATableWithoutACollection_whenCompared_thenItsRowsAreSurplus(Kind kind)
+      throws Exception {
+    create(node, "only");
+    try (var pipeline = new Pipeline(hub, kind, folder)) {
+      pipeline.deliver(1);
+      node.removeCollections(List.of("User"), true);
+
+      Pipeline.run(
+              pipeline.arguments("--json", "--wait", "0", "--set", "collection.include.list=.*"))
+          .expect(1, "1 surplus");
+    }
+  }
+
   private void call(String method, String path, String body) throws InterruptedException {
     node.call(method, path, body.getBytes(StandardCharsets.UTF_8));
   }

@@ -5,6 +5,7 @@ import io.defradb.connect.iceberg.column.Partitioning;
 import io.defradb.connect.iceberg.table.FeedRule;
 import io.defradb.connect.iceberg.table.TableOptions;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -129,12 +130,13 @@ public final class IcebergSettings {
         .toList();
   }
 
+  /** Returns whether the connector reads a topic; true for all topics if the settings name none. */
   public boolean isSubscribedTo(String topic) {
+    String names = originals.getOrDefault(SinkTask.TOPICS_CONFIG, "");
     String regex = originals.getOrDefault(SinkTask.TOPICS_REGEX_CONFIG, "").strip();
-    return regex.isEmpty()
-        ? List.of(originals.getOrDefault(SinkTask.TOPICS_CONFIG, "").strip().split("\\s*,\\s*"))
-            .contains(topic)
-        : topic.matches(regex);
+    return names.isBlank()
+        ? regex.isEmpty() || topic.matches(regex)
+        : Arrays.stream(names.split(",", -1)).map(String::strip).anyMatch(topic::equals);
   }
 
   public TableOptions optionsOf(TableIdentifier table) {
