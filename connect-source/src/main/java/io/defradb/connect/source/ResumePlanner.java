@@ -137,6 +137,7 @@ final class ResumePlanner {
     Map<SourcePartition, SourceOffset> translated =
         failover == null ? translateAtNode(stored) : translateAtHub(failover, latest, stored);
     firstFeed = Objects.requireNonNullElse(firstFeed, feed);
+    warnOfLostCollections(stored);
     if (!WorkerFile.sendsExactlyOnce()) {
       translated =
           feed.restored()
@@ -182,6 +183,9 @@ final class ResumePlanner {
     if (isReadAgain || plan.isRestored()) {
       delivery.distrust(resumed.values());
     }
+    if (isReadAgain) {
+      plan.begun().forEach(ResumePlanner::warnOfSkippedChanges);
+    }
     Map<SourcePartition, SourceOffset> unstored = new LinkedHashMap<>(plan.begun());
     plan.streamed()
         .forEach(
@@ -196,6 +200,27 @@ final class ResumePlanner {
         (partition, at) ->
             plan.replays().containsKey(partition) ? at.with(at.lineage().unsealed()) : at);
     return new Resume(plan, unstored);
+  }
+
+  private static void warnOfSkippedChanges(
+      SourcePartition partition, SourceOffset.Streaming start) {
+    LOG.warn(
+        "The task cannot continue at its offsets, and snapshot.include.collection.list omits {}. It skips the changes up to seq {}, so the topic may lack documents and updates. Send the signal execute-snapshot for that collection",
+        partition,
+        start.seq());
+  }
+
+  /**
+   * Warns of a restore while the connector was stopped. Connect cannot list the stored offsets, so
+   * no task learns of a collection that the node has lost.
+   */
+  private void warnOfLostCollections(Map<SourcePartition, SourceOffset> stored) {
+    if (!settings.choice().isFixed()
+        && Objects.requireNonNull(firstFeed).id().equals(feed.id())
+        && stored.values().stream().anyMatch(it -> feed.restored().continues(it.feedId()))) {
+      LOG.warn(
+          "The node was restored while this task was stopped. If it has lost a collection that is newer than the backup, the copies of that collection keep their rows. defradb-compare names such tables");
+    }
   }
 
   /** Only the offsets show whether the node's files were replaced by an older copy. */

@@ -92,6 +92,17 @@ class SourceCopyTest extends SourceOnNode {
   }
 
   @Test
+  void givenACollectionWithoutSnapshots_whenItsUnreadChangesAreGone_thenTheTaskWarnsOfTheGap() {
+    publish("n: Int", "snapshot.mode=when_needed", 1);
+    source.reconfigure(Map.of("snapshot.include.collection.list", "Other"));
+    create(2);
+    call("POST", "/collections/" + name + "/truncate?force=true", "");
+    create(3);
+
+    awaitWarning("It skips the changes");
+  }
+
+  @Test
   void givenTwoConnectorsWithFilters_whenTheyShareATopic_thenTheSecondKeepsTheRowsOfTheFirst() {
     publish("n: Int", "collection.filter={\"$T\": {\"n\": {\"_eq\": 1}}}", 1);
     awaitPublication();
