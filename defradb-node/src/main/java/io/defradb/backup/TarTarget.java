@@ -1,7 +1,12 @@
 package io.defradb.backup;
 
+import static io.defradb.backup.TarReader.BLOCK;
+import static io.defradb.backup.TarReader.CHECKSUM;
+import static io.defradb.backup.TarReader.MAGIC;
+import static io.defradb.backup.TarReader.SIZE;
+import static io.defradb.backup.TarReader.TYPE;
+
 import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,14 +20,8 @@ import java.util.List;
  * have.
  */
 public final class TarTarget implements BackupTarget {
-  private static final int BLOCK = 512;
-  private static final int NAME_BYTES = 100;
   private static final int MODE = 100;
-  private static final int SIZE = 124;
   private static final int TIME = 136;
-  private static final int CHECKSUM = 148;
-  private static final int TYPE = 156;
-  private static final int MAGIC = 257;
   private static final int OBJECT_BYTES_MAX = 64 << 20;
 
   private final OutputStream out;
@@ -41,45 +40,16 @@ public final class TarTarget implements BackupTarget {
    * @throws DefraException CORRUPT
    */
   public static void unpack(InputStream in, BackupTarget target) throws IOException {
-    for (byte[] header = read(in, BLOCK); header[0] != 0; header = read(in, BLOCK)) {
-      long size = octal(header, SIZE, 12);
-      if (octal(header, CHECKSUM, 8) != checksum(header) || size < 0 || size > OBJECT_BYTES_MAX) {
-        throw new DefraException(ErrorCode.CORRUPT, "the input is not a backup, or is damaged");
+    var tar = new TarReader(in);
+    for (TarReader.Entry entry = tar.next(); entry != null; entry = tar.next()) {
+      if (entry.size() > OBJECT_BYTES_MAX) {
+        throw TarReader.damaged();
       }
-      String name = text(header, 0, NAME_BYTES).replaceFirst("^\\./", "");
-      byte[] content = read(in, (int) size);
-      read(in, padding(content));
-      if (BackupRepository.isObject(name)) {
-        target.put(name, content);
+      if (BackupRepository.isObject(entry.name())) {
+        target.put(entry.name(), tar.readAllBytes());
       }
     }
     in.transferTo(OutputStream.nullOutputStream()); // the writer of a pipe must not fail
-  }
-
-  private static byte[] read(InputStream in, int count) throws IOException {
-    byte[] bytes = in.readNBytes(count);
-    if (bytes.length < count) {
-      throw new DefraException(ErrorCode.CORRUPT, "the input is not a backup, or is truncated");
-    }
-    return bytes;
-  }
-
-  private static String text(byte[] header, int at, int length) {
-    return new String(header, at, length, StandardCharsets.US_ASCII).trim();
-  }
-
-  /** Returns a number of the header, or -1 if it is malformed. */
-  private static long octal(byte[] header, int at, int length) {
-    String digits = text(header, at, length);
-    return digits.matches("[0-7]+") ? Long.parseLong(digits, 8) : -1;
-  }
-
-  private static long checksum(byte[] header) {
-    long sum = 0;
-    for (int i = 0; i < BLOCK; i++) {
-      sum += i >= CHECKSUM && i < TYPE ? ' ' : header[i] & 0xff;
-    }
-    return sum;
   }
 
   private static int padding(byte[] content) {
@@ -95,7 +65,7 @@ public final class TarTarget implements BackupTarget {
     set(header, TIME, "%011o".formatted(time.getEpochSecond()));
     set(header, TYPE, "0");
     set(header, MAGIC, String.join("\0", "ustar", "00"));
-    set(header, CHECKSUM, "%06o\0 ".formatted(checksum(header)));
+    set(header, CHECKSUM, "%06o\0 ".formatted(TarReader.checksum(header)));
     out.write(header);
     out.write(content);
     out.write(new byte[padding(content)]);

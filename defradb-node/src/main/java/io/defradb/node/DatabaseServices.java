@@ -19,6 +19,7 @@ import io.defradb.http.HttpApi;
 import io.defradb.http.TransactionSessions;
 import io.defradb.http.endpoint.backup.BackupPaths;
 import io.defradb.http.endpoint.backup.Transfers;
+import io.defradb.http.endpoint.backup.WrittenExports;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.login.LoginStore;
 import io.defradb.identity.Identity;
@@ -56,8 +57,9 @@ final class DatabaseServices implements AutoCloseable {
       InstantSource clock,
       SecureRandom random) {
     this.engine = engine;
+    var written = new WrittenExports(config.store().isInMemory() ? null : config.rootDirectory());
     if (!config.store().isInMemory()) {
-      engine.erasures().processor().waitFor(new FolderCopies(config));
+      engine.erasures().processor().waitFor(new FolderCopies(config, written, engine.database()));
     }
     engine.database().signWholeCommits(config.keys().signsWholeCommits());
     NodeAccessSetup.run(engine.database(), config.acp());
@@ -82,7 +84,7 @@ final class DatabaseServices implements AutoCloseable {
             engine.lenses(),
             config.acp().scope(),
             config.api().logins().isRequired(),
-            backups(config, transfers),
+            backups(config, written, transfers),
             new NodeCheckpoints(config, engine, clock, random),
             clock);
     engine.refreshViewsWith(httpApiFactory::refreshViews);
@@ -149,7 +151,8 @@ final class DatabaseServices implements AutoCloseable {
   }
 
   /** Returns the places for backups, after removing what killed exports have left there. */
-  private static BackupPaths backups(NodeConfig config, Transfers transfers) {
+  private static BackupPaths backups(
+      NodeConfig config, WrittenExports written, Transfers transfers) {
     var own = new ArrayList<Path>();
     own.add(config.rootDirectory());
     own.add(config.store().directory());
@@ -159,7 +162,7 @@ final class DatabaseServices implements AutoCloseable {
     }
     var unfinished = new UnfinishedExports(config.rootDirectory());
     unfinished.deleteAbandoned();
-    return new BackupPaths(own, config.api().backupFolder(), unfinished, transfers);
+    return new BackupPaths(own, config.api().backupFolder(), unfinished, written, transfers);
   }
 
   KeyValueStore store() {

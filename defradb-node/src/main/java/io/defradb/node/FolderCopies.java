@@ -1,11 +1,16 @@
 package io.defradb.node;
 
 import io.defradb.cache.LruMap;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.db.erasure.OtherCopies;
+import io.defradb.http.endpoint.backup.WrittenExports;
 import io.defradb.logging.Loggers;
+import io.defradb.schema.CollectionField;
 import io.defradb.storage.rocksdb.StoreFolder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,10 +18,15 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -32,14 +42,11 @@ final class FolderCopies implements OtherCopies {
   private static final Duration RETRY = Duration.ofSeconds(30);
   private static final String REMEDY = ": delete it, or move it out of the node's folder";
 
-  /** Manifests of backups, archives and heap dumps, whose content the node does not search. */
-  private static final Pattern OPAQUE =
-      Pattern.compile(
-          "(?i)\\d{8}-[0-9a-f]{16}\\.json|.*\\.(tar(\\.\\w+)?|tgz|7z|rar|bz2|xz|zst|lz4|gpg|age|hprof)");
-
   private final Path root;
   private final Path store;
   private final @Nullable Path exports;
+  private final WrittenExports written;
+  private final Function<ErasureOrder, List<String>> fields;
   private final int filesMax;
 
   /** The searches that have found a copy, by the ID of the order. */
@@ -53,16 +60,33 @@ final class FolderCopies implements OtherCopies {
     }
   }
 
-  FolderCopies(NodeConfig config) {
-    this(config, FILES_MAX);
+  FolderCopies(NodeConfig config, WrittenExports written, Database database) {
+    this(config, written, order -> fieldsOf(database, order), FILES_MAX);
   }
 
-  FolderCopies(NodeConfig config, int filesMax) {
+  FolderCopies(
+      NodeConfig config,
+      WrittenExports written,
+      Function<ErasureOrder, List<String>> fields,
+      int filesMax) {
+    this.written = written;
+    this.fields = fields;
     this.root = real(config.rootDirectory());
     this.store = real(config.store().directory());
     Path folder = config.api().backupFolder();
     this.exports = folder == null ? null : real(folder);
     this.filesMax = filesMax;
+  }
+
+  /** Returns the names of the fields in all versions of an order's collection. */
+  private static List<String> fieldsOf(Database database, ErasureOrder order) {
+    try (Transaction transaction = database.begin(true)) {
+      return transaction.catalog().all().stream()
+          .filter(version -> version.collectionId().equals(order.collectionId()))
+          .flatMap(version -> version.fields().stream())
+          .map(CollectionField::name)
+          .toList();
+    }
   }
 
   private static Path real(Path path) {
@@ -79,28 +103,49 @@ final class FolderCopies implements OtherCopies {
     Copy copy = search.run(order);
     if (copy == null) {
       waiting.remove(order.id());
-      if (exports != null && !exports.startsWith(root)) {
+      if (!exportsElsewhere().isEmpty()) {
         LOG.atWarn()
             .addKeyValue("Order", order.id())
-            .addKeyValue("Folder", exports)
             .log(
-                "An erasure does not cover the exports outside the root directory. Delete those that have its documents");
+                "An erasure does not cover the exports outside the root directory. Its status names them");
       }
       return Optional.empty();
     }
     return Optional.of(copy.description);
   }
 
+  /** Returns the exports that the node has written outside its root, and those in their folder. */
+  @Override
+  public Map<Path, Instant> exportsElsewhere() {
+    List<Path> files = new ArrayList<>();
+    try {
+      files.addAll(written.all());
+      if (exports != null && Files.isDirectory(exports)) {
+        try (Stream<Path> entries = Files.list(exports)) {
+          entries.limit(REMEMBERED_MAX).forEach(files::add);
+        }
+      }
+    } catch (IOException | UncheckedIOException e) {
+      LOG.warn("Cannot list the exports outside the root directory", e);
+    }
+    Map<Path, Instant> times = new TreeMap<>();
+    files.stream()
+        .filter(file -> !file.startsWith(root) && Files.isRegularFile(file))
+        .forEach(file -> times.put(file, Instant.ofEpochMilli(file.toFile().lastModified())));
+    return times;
+  }
+
   /** The repeated search for the documents of an order. */
   private final class Search {
     /** A time at which the store was free of the documents. The order itself can be much older. */
-    private final long erasedMillis = System.currentTimeMillis();
+    private final Instant erased = Instant.now();
 
     private @Nullable Copy found;
 
     @Nullable Copy run(ErasureOrder order) {
       if (found == null || !found.isCurrent()) {
-        var walk = new Walk(new ExportSearch(order.docIds()), erasedMillis);
+        var files = new CopySearch(new ExportSearch(order.docIds(), fields.apply(order)), erased);
+        var walk = new Walk(files);
         try {
           Files.walkFileTree(root, walk);
           if (walk.found == null && !store.startsWith(root)) {
@@ -108,6 +153,9 @@ final class FolderCopies implements OtherCopies {
           }
         } catch (IOException e) {
           walk.visitFileFailed(root, e);
+        }
+        if (walk.found == null) {
+          files.leftoverChunk().ifPresent(walk::noteLeftover);
         }
         found = walk.found;
       }
@@ -117,14 +165,12 @@ final class FolderCopies implements OtherCopies {
 
   /** Visits files until it finds a copy. */
   private final class Walk extends SimpleFileVisitor<Path> {
-    private final ExportSearch documents;
-    private final long erasedMillis;
+    private final CopySearch files;
     private int count;
     private @Nullable Copy found;
 
-    Walk(ExportSearch documents, long erasedMillis) {
-      this.documents = documents;
-      this.erasedMillis = erasedMillis;
+    Walk(CopySearch files) {
+      this.files = files;
     }
 
     @Override
@@ -140,7 +186,7 @@ final class FolderCopies implements OtherCopies {
       }
       try {
         long modified = attributes.lastModifiedTime().toMillis();
-        String copy = attributes.isRegularFile() ? describe(file, modified) : null;
+        String copy = attributes.isRegularFile() ? describe(file) : null;
         if (copy == null) {
           return FileVisitResult.CONTINUE;
         }
@@ -160,6 +206,15 @@ final class FolderCopies implements OtherCopies {
               file, "the node cannot read " + file + ", which may have the documents" + REMEDY);
     }
 
+    /** The finding is repeated later, because the chunk can belong to a running backup. */
+    void noteLeftover(Path file) {
+      giveUp(
+          file,
+          file
+              + " has a part of a deleted or unfinished backup, which may have the documents"
+              + REMEDY);
+    }
+
     private FileVisitResult giveUp(Path file, String description) {
       found =
           new Copy(
@@ -170,23 +225,16 @@ final class FolderCopies implements OtherCopies {
       return FileVisitResult.TERMINATE;
     }
 
-    private @Nullable String describe(Path file, long modifiedMillis) throws IOException {
+    private @Nullable String describe(Path file) throws IOException {
       Path folder = Objects.requireNonNull(file.getParent());
       String name = file.getFileName().toString();
       boolean isOwn = folder.equals(store) || StoreFolder.isTemporary(store, folder);
-      if (name.equals("CURRENT") && !isOwn) {
-        return "the store in " + folder + " may have the documents";
-      }
-      if (OPAQUE.matcher(name).matches()) {
-        return modifiedMillis <= erasedMillis
-            ? "the backup or dump " + file + " may have the documents"
-            : null;
-      }
-      if (isOwn && !ExportSearch.isNamedAsExport(name)) {
+      if (isOwn && !CopySearch.isNamedAsCopy(name)) {
         return null;
       }
       boolean isExport = exports != null && file.startsWith(exports) && !file.startsWith(store);
-      return documents.isIn(file, isExport) ? "the export " + file + " has the documents" : null;
+      CopySearch.Finding finding = files.search(file, isExport);
+      return finding == null ? null : finding.describe(file);
     }
   }
 }

@@ -2,15 +2,20 @@ package io.defradb.node.backup;
 
 import static io.defradb.node.testing.TestNodes.sendRequest;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.cli.InProcessCli;
 import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
+import io.defradb.node.testing.BackedUpNode;
 import io.defradb.node.testing.TestNodes;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -141,5 +146,25 @@ class BackupPlacesTest {
 
   private static String permissions(Path file) throws Exception {
     return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+  }
+
+  @Test
+  void givenAnExportOutsideTheRoot_thenAnErasureNamesItUntilItIsDeleted() throws Exception {
+    Path file = folder.toRealPath().resolve("notes.json");
+    try (DefraNode node = start(null)) {
+      backup(node, "export", file.toString());
+      InProcessCli cli = BackedUpNode.cli(folder, node);
+      String order =
+          cli.run("client erase -y -c Note --filter {Text:{_ne:null}}")
+              .json()
+              .findValue("order")
+              .asText();
+      Callable<JsonNode> status = () -> cli.run("client erase status " + order).json();
+
+      assertThat(await().until(status, it -> it.get("complete").asBoolean()).toString())
+          .contains("outside the node's folder", file.toString());
+      Files.delete(file);
+      assertThat(status.call().toString()).doesNotContain("outside");
+    }
   }
 }

@@ -19,10 +19,15 @@ import org.jspecify.annotations.Nullable;
  * @param own folders of the node, in which no export is written
  * @param only the only folder for backups; {@code null} = any but the node's own
  * @param unfinished keeps track of the temporary files of exports
+ * @param written remembers the finished exports
  * @param transfers has the files that pass through clients
  */
 public record BackupPaths(
-    List<Path> own, @Nullable Path only, UnfinishedExports unfinished, Transfers transfers) {
+    List<Path> own,
+    @Nullable Path only,
+    UnfinishedExports unfinished,
+    WrittenExports written,
+    Transfers transfers) {
   public BackupPaths {
     own = List.copyOf(own);
   }

@@ -10,6 +10,7 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
+import java.util.List;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/backup/export}, which writes documents or their commit
@@ -48,7 +49,9 @@ record ExportEndpoint(BackupPaths places) implements Endpoint {
         true,
         transaction -> {
           BackupFile.Content content = ExportContent.of(transaction, call.principal(), body);
-          return WarningResponses.of(body, file.write(content, places.unfinished()));
+          List<String> warnings = file.write(content, places.unfinished());
+          places.written().add(file.path());
+          return WarningResponses.of(body, warnings);
         });
   }
 }

@@ -195,7 +195,8 @@ public final class Erasures {
   }
 
   private StatusReader reader(Transaction transaction) {
-    return new StatusReader(transaction, peers, feed.consumers(), processor::blockingReason);
+    return new StatusReader(
+        transaction, peers, feed.consumers(), processor::blockingReason, processor.copies());
   }
 
   public Peers peers() {

@@ -58,6 +58,10 @@ public final class OrderProcessor {
     copies = others;
   }
 
+  OtherCopies copies() {
+    return copies;
+  }
+
   /** Returns why this node cannot confirm an order yet; empty if no cause is known. */
   String blockingReason(String id) {
     String lasting = reclaimer.permanentBlockingReason();

@@ -6,6 +6,8 @@ import io.defradb.db.erasure.ErasureStatus.State;
 import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.db.feed.Publications;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class StatusReader {
   private static final String UNKNOWN_MEMBERS =
       "this hub was restored, so it cannot name a device that has joined after the backup and has not connected since. Compare `defradb fleet status` with your list of devices";
+  private static final int EXPORTS_SHOWN_MAX = 10;
 
   private final Transaction transaction;
   private final ErasureRecords records;
@@ -30,6 +33,10 @@ final class StatusReader {
   private final Map<String, Long> forgotten;
   private final List<FeedConsumer> consumers;
   private final UnaryOperator<String> blockingReason;
+  private final OtherCopies copies;
+
+  /** Is read for the first confirmed order. */
+  private @Nullable Map<Path, Instant> exports;
 
   /**
    * {@code blockingReason} says why this node's own work on an order is delayed; it may be empty.
@@ -38,7 +45,9 @@ final class StatusReader {
       Transaction transaction,
       ErasurePeers peers,
       List<FeedConsumer> consumers,
-      UnaryOperator<String> blockingReason) {
+      UnaryOperator<String> blockingReason,
+      OtherCopies copies) {
+    this.copies = copies;
     this.transaction = transaction;
     this.records = new ErasureRecords(transaction.local());
     this.peers = peers;
@@ -65,7 +74,7 @@ final class StatusReader {
     } else if (self.detail().isEmpty() && peers.mayLackMembers()) {
       self = withDetail(self, UNKNOWN_MEMBERS);
     }
-    nodes.add(self);
+    nodes.add(withExports(self));
     long appliedSeq = records.appliedSeq(id).orElse(Long.MAX_VALUE);
     for (ErasurePeers.Node node : others(stored, own, receipts)) {
       Receipt receipt = receipts.get(node.peerId());
@@ -105,6 +114,32 @@ final class StatusReader {
         + order.collection()
         + " has another ID than the order's, so documents that were moved or imported into it"
         + " have other DocIDs, and stay. Erase them by a filter";
+  }
+
+  /** Adds the exports from before this node's receipt that the order has not waited for. */
+  private Node withExports(Node self) {
+    Instant confirmed = self.time();
+    if (confirmed == null) {
+      return self;
+    }
+    if (exports == null) {
+      exports = copies.exportsElsewhere();
+    }
+    List<String> earlier =
+        exports.entrySet().stream()
+            .filter(export -> !export.getValue().isAfter(confirmed))
+            .map(export -> export.getKey().toString())
+            .toList();
+    if (earlier.isEmpty()) {
+      return self;
+    }
+    int more = earlier.size() - EXPORTS_SHOWN_MAX;
+    return withDetail(
+        self,
+        (self.detail().isEmpty() ? "" : self.detail() + "; ")
+            + "the order does not cover exports outside the node's folder. Delete these if they have the documents: "
+            + String.join(", ", more > 0 ? earlier.subList(0, EXPORTS_SHOWN_MAX) : earlier)
+            + (more > 0 ? " and " + more + " more" : ""));
   }
 
   private static Node withDetail(Node self, String detail) {
