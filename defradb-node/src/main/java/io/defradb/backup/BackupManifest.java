@@ -8,6 +8,7 @@ import io.defradb.error.ErrorCode;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -73,6 +74,19 @@ public record BackupManifest(
   /** Returns whether both backups are known to be of one store, or of its restored copies. */
   public boolean isOfSameStore(BackupManifest other) {
     return store().equals(other.store());
+  }
+
+  /**
+   * Returns the time after which another copy of the store has not seen the changes of this copy.
+   */
+  public Instant separationFrom(BackupManifest other) {
+    List<Instant> times = new ArrayList<>(List.of(other.time));
+    other.gaps.stream()
+        .filter(gap -> !gaps.contains(gap))
+        .map(HistoryGap::from)
+        .forEach(times::add);
+    gaps.stream().filter(gap -> !other.gaps.contains(gap)).map(HistoryGap::to).forEach(times::add);
+    return Collections.min(times);
   }
 
   /** Returns the size of the restored files. */

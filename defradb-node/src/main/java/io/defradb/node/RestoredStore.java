@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.backup.BackupManifest;
 import io.defradb.db.ConflictRetry;
@@ -39,8 +40,8 @@ import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -181,11 +182,8 @@ public final class RestoredStore implements AutoCloseable {
     try (Transaction later = newer.database().begin(true)) {
       List<String> ended = endRights(later, Instant.MAX);
       try (Transaction transaction = database().begin(false)) {
-        var logins = new RestoredLogins(transaction, clock);
-        logins.adoptOwner(later.nodeAccess());
         new PeerRecords(transaction.local()).limitTrustTo(new PeerRecords(later.local()));
         transaction.commit();
-        logins.ended().forEach(right -> ended.add("revoked: " + right));
       }
       var fleet = new FleetStore(database());
       if (!fleet.isMember()) {
@@ -193,7 +191,7 @@ public final class RestoredStore implements AutoCloseable {
             .forEach(
                 name ->
                     ended.add(
-                        "removed, because it was changed later: the retention policy of "
+                        "removed, because it was changed or dropped later: the retention policy of "
                             + name
                             + ". Set it again if it is needed"));
         RestoredReplicators.restrict(database(), later).forEach(it -> ended.add("removed: " + it));
@@ -210,26 +208,12 @@ public final class RestoredStore implements AutoCloseable {
    */
   public List<String> restrictToAbandoned(RestoredStore abandoned) {
     try (Transaction other = abandoned.database().begin(true)) {
-      List<String> ended = endRights(other, separation(abandoned.manifest));
+      List<String> ended = endRights(other, manifest.separationFrom(abandoned.manifest));
       if (new FleetStore(database()).adoptMembers(new FleetStore(abandoned.database()))) {
         ended.add("adopted: members and revocations of the fleet");
       }
       return ended;
     }
-  }
-
-  /** Returns the time after which another copy has not seen the grants of this store. */
-  private Instant separation(BackupManifest other) {
-    List<Instant> times = new ArrayList<>(List.of(other.time()));
-    other.gaps().stream()
-        .filter(gap -> !manifest.gaps().contains(gap))
-        .map(HistoryGap::from)
-        .forEach(times::add);
-    manifest.gaps().stream()
-        .filter(gap -> !other.gaps().contains(gap))
-        .map(HistoryGap::to)
-        .forEach(times::add);
-    return Collections.min(times);
   }
 
   private List<String> endRights(Transaction later, Instant grantedUntil) {
@@ -255,10 +239,34 @@ public final class RestoredStore implements AutoCloseable {
     return ended;
   }
 
-  /** Returns the DID of the node's owner; empty without node access control. */
-  public Optional<String> owner() {
+  /**
+   * The owner of a node.
+   *
+   * @param isEnabled whether node access control is enabled
+   */
+  public record Owner(String did, Instant since, boolean isEnabled) {}
+
+  /** Returns the node's owner; empty without node access control. */
+  public Optional<Owner> owner() {
     try (Transaction transaction = database().begin(true)) {
-      return Optional.ofNullable(transaction.nodeAccess().owner());
+      NodeAccess node = transaction.nodeAccess();
+      return Optional.ofNullable(node.owner())
+          .map(
+              did ->
+                  new Owner(
+                      did,
+                      Objects.requireNonNull(node.ownerSince()),
+                      node.status() == NodeAccess.Status.ENABLED));
+    }
+  }
+
+  /** Takes over the owner of another backup of this store, and describes the changes. */
+  public List<String> adopt(Owner owner) {
+    try (Transaction transaction = database().begin(false)) {
+      var logins = new RestoredLogins(transaction, clock);
+      logins.adoptOwner(owner.did(), owner.isEnabled());
+      transaction.commit();
+      return logins.ended().stream().map(right -> "revoked: " + right).toList();
     }
   }
 

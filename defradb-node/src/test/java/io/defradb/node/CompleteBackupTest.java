@@ -167,6 +167,9 @@ class CompleteBackupTest {
                   .run(Arrays.copyOf(archive, archive.length / 2), "backup restore - --rootdir new")
                   .error())
           .contains("truncated");
+      assertThat(source.cli.run("backup restore nowhere --rootdir new").error())
+          .contains("no folder");
+      assertThat(folder.resolve("new/store-expected")).exists();
       source.cli.run(archive, "backup restore - --rootdir new").ok();
 
       assertThat(ask(source.start("new"), "{_count(Item:{})}")).contains(":5}");
@@ -198,6 +201,13 @@ class CompleteBackupTest {
                   .run("backup restore sealed --rootdir new")
                   .error())
           .contains("the passphrase does not open");
+      assertThat(folder.resolve("new/store-expected")).doesNotExist();
+      assertThat(
+              cli.with("DEFRA_BACKUP_PASSPHRASE", "")
+                  .run("backup verify sealed --rootdir node")
+                  .ok()
+                  .err())
+          .contains("the keys in the backup were not tested");
       assertThat(cli.run("backup restore sealed --rootdir node").error())
           .contains("already has a store");
       source.copyKeys("new");

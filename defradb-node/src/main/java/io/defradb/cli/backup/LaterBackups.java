@@ -12,6 +12,7 @@ import io.defradb.file.FileTrees;
 import io.defradb.identity.Keyring;
 import io.defradb.multiformats.Bytes;
 import io.defradb.node.RestoredStore;
+import io.defradb.node.RestoredStore.Owner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,9 @@ final class LaterBackups {
   private final Backup restored;
   private final RestoreReport report;
   private final List<Backup> newestFirst = new ArrayList<>();
+
+  /** The owner in each backup that was opened. */
+  private final Map<Backup, Owner> owners = new LinkedHashMap<>();
 
   LaterBackups(Call call, BackupRepository repository, Backup restored, RestoreReport report)
       throws IOException {
@@ -65,32 +69,47 @@ final class LaterBackups {
    * @param parent gets a temporary folder
    */
   Backup restrict(RestoredStore store, @Nullable Bytes key, Path parent) throws IOException {
+    store.owner().ifPresent(owner -> owners.put(restored, owner));
     for (Backup backup : abandoned()) {
-      apply(
-          backup,
-          key,
-          parent,
-          other -> {
-            other
-                .owner()
-                .filter(it -> !it.equals(store.owner().orElse(null)))
-                .ifPresent(
-                    it ->
-                        report.addWarning(
-                            "backup "
-                                + backup.number()
-                                + " has another owner, "
-                                + it
-                                + ". If the node has lost that change, replace the owner again"));
-            return store.restrictToAbandoned(other);
-          });
+      apply(backup, key, parent, store::restrictToAbandoned);
     }
+    Backup known = restored;
     for (Backup backup : newestFirst) {
       if (apply(backup, key, parent, store::restrictTo)) {
-        return backup;
+        known = backup;
+        break;
       }
     }
-    return restored;
+    Owner owner = chooseOwner(known);
+    if (owner != null) {
+      store.adopt(owner).forEach(report::addDifference);
+    }
+    return known;
+  }
+
+  /**
+   * Returns the owner of the newest readable backup, unless an abandoned backup has replaced that
+   * owner. If both copies have set an owner since their separation, it warns.
+   */
+  private @Nullable Owner chooseOwner(Backup known) {
+    Owner own = owners.getOrDefault(known, owners.get(restored));
+    Owner chosen = own;
+    for (Map.Entry<Backup, Owner> entry : owners.entrySet()) {
+      Backup backup = entry.getKey();
+      Owner other = entry.getValue();
+      if (!newest().abandoned().contains(backup.number())
+          || (own != null && own.did().equals(other.did()))) {
+        continue;
+      }
+      if (own != null && own.since().isAfter(known.manifest().separationFrom(backup.manifest()))) {
+        report.addWarning(
+            "backup %d has another owner, %s. This copy has set its owner since they separated, and keeps it"
+                .formatted(backup.number(), other.did()));
+      } else if (chosen == null || other.since().isAfter(chosen.since())) {
+        chosen = other;
+      }
+    }
+    return chosen;
   }
 
   /**
@@ -124,6 +143,7 @@ final class LaterBackups {
     Path folder = Files.createTempDirectory(Files.createDirectories(parent), "defradb-");
     try (RestoredStore other = open(backup, key, folder)) {
       if (other != null) {
+        other.owner().ifPresent(owner -> owners.put(backup, owner));
         restriction.apply(other).forEach(report::addDifference);
       }
       return other != null;

@@ -11,6 +11,7 @@ import io.defradb.error.DefraException;
 import io.defradb.identity.Keyring;
 import io.defradb.multiformats.Bytes;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -163,6 +164,24 @@ final class LocalKeys {
         .filter(name -> !included.containsKey(name) && !name.equals(Keyring.ENCRYPTION_KEY))
         .filter(name -> stored(settings, name).filter(key -> isRight(name, key)).isEmpty())
         .toList();
+  }
+
+  /** Describes the keys that a restore on another machine needs, and that were not tested. */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    missing().forEach(name -> warnings.add("a restore also needs the node's " + name));
+    if (included.isEmpty() && manifest.keys().areIncluded()) {
+      warnings.add(
+          "the keys in the backup were not tested: set "
+              + Settings.BACKUP_PASSPHRASE
+              + " to check that the passphrase opens them");
+    } else if (included.isEmpty()
+        && settings.backupPassphrase().isGiven()
+        && !manifest.keys().fingerprints().isEmpty()) {
+      warnings.add(
+          "the passphrase opens no keys for this backup, so a restore needs the node's keyring");
+    }
+    return warnings;
   }
 
   /** Adds the included keys to the keyring. */

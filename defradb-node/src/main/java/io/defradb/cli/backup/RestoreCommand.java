@@ -19,6 +19,7 @@ import io.defradb.db.restore.Rollback;
 import io.defradb.db.restore.UnreachablePointException;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.node.RestoredStore;
 import io.defradb.storage.rocksdb.StagedStore;
@@ -26,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,10 +35,14 @@ import org.jspecify.annotations.Nullable;
  * configuration of a node from a backup.
  */
 final class RestoreCommand {
+  private static final Set<ErrorCode> REJECTIONS =
+      Set.of(ErrorCode.INVALID_ARGUMENT, ErrorCode.DECRYPTION_FAILED, ErrorCode.NEWER_STORE);
+
   private final Call call;
   private final Settings settings;
   private final @Nullable RestorePoint point;
   private final RestoreReport report = new RestoreReport();
+  private boolean hasChangedRoot;
 
   private RestoreCommand(Call call) {
     this.call = call;
@@ -70,13 +76,29 @@ final class RestoreCommand {
     int number = BackupGroup.number(call, "backup", 1, 0);
     try (StagedStore staged =
         StagedStore.begin(settings.root().resolve(settings.text(Setting.DATA_PATH)))) {
-      new StoreMarker(settings.root()).write();
+      var marker = new StoreMarker(settings.root());
+      boolean wasExpected = marker.exists();
+      marker.write();
       try (BackupTarget target = NamedTarget.of(call).forReading(staged.scratch())) {
         var repository = new BackupRepository(target);
         repository.checkHidden();
         restore(repository, BackupChoice.choose(repository, number, point), staged);
+      } catch (DefraException failure) {
+        if (!wasExpected && !hasChangedRoot && isRejection(failure)) {
+          marker.delete();
+        }
+        throw failure;
       }
     }
+  }
+
+  /** Returns whether the request was wrong, as opposed to a damaged or interrupted transfer. */
+  private static boolean isRejection(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure instanceof DefraException known
+        && REJECTIONS.contains(known.code())
+        && (!(cause instanceof DefraException || cause instanceof IOException)
+            || isRejection(cause));
   }
 
   private void restore(BackupRepository repository, Backup backup, StagedStore staged)
@@ -117,7 +139,7 @@ final class RestoreCommand {
               .formatted(known.number(), known.manifest().time()));
       verify(store);
       BackupGroup.documents(result.name("restoredSeq").number(seq), store.documents());
-      owner = store.owner();
+      owner = store.owner().map(RestoredStore.Owner::did);
       Optional<Bytes> newerKey = keys.newerEncryption();
       newerKey.ifPresent(store::changeKey);
       if (later.isKeyRotated() && newerKey.isEmpty()) {
@@ -126,6 +148,7 @@ final class RestoreCommand {
       }
       store.flush();
     }
+    hasChangedRoot = true;
     keys.store();
     config
         .write(manifest.isEncrypted(), !manifest.keys().fingerprints().isEmpty())

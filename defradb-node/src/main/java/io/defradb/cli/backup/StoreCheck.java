@@ -4,6 +4,8 @@ import io.defradb.cli.command.Call;
 import io.defradb.cli.command.CommandException;
 import io.defradb.db.verify.Finding;
 import io.defradb.db.verify.Observer;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.node.RestoredStore;
 import io.defradb.text.ControlCharacters;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +33,8 @@ final class StoreCheck implements Observer {
     store.verify(check);
     if (check.isDamaged) {
       throw new CommandException(
-          "the store in the backup is damaged: choose another --backup, or restore it with --no-verify and run `defradb repair`");
+          "the store in the backup is damaged: choose another --backup, or restore it with --no-verify and run `defradb repair`",
+          new DefraException(ErrorCode.CORRUPT, "the store is damaged"));
     }
     return check.count;
   }

@@ -26,9 +26,9 @@ public final class TemporaryRestore {
     /**
      * Reads the store, which is deleted afterwards.
      *
-     * @param missingKeys the names of the keys that a real restore would lack
+     * @param keyWarnings describe the keys that a real restore may lack
      */
-    void read(Backup backup, RestoredStore store, List<String> missingKeys) throws IOException;
+    void read(Backup backup, RestoredStore store, List<String> keyWarnings) throws IOException;
   }
 
   /**
@@ -53,7 +53,7 @@ public final class TemporaryRestore {
       Path files = folder.resolve("store");
       repository.extract(manifest, files, new Transfer(call, "restored", 0));
       try (var store = new RestoredStore(files, manifest, key, StartCommand.natives())) {
-        reader.read(backup, store, keys.missing());
+        reader.read(backup, store, keys.warnings());
       }
     } finally {
       delete(folder, call);

@@ -34,12 +34,10 @@ final class VerifyCommand {
         call.arguments().get(0),
         BackupGroup.number(call, "backup", 1, 0),
         call.console().folder().resolve(parent),
-        (backup, store, missingKeys) -> {
+        (backup, store, keyWarnings) -> {
           StoreCheck.run(call, store);
           store.renewFeed();
-          for (String name : missingKeys) {
-            call.console().err().println("Warning: a restore also needs the node's " + name);
-          }
+          keyWarnings.forEach(call::warn);
           JsonWriter json = BackupGroup.describe(new JsonWriter(), backup);
           BackupGroup.documents(json, store.documents()).name("verified").bool(true);
           BackupGroup.print(call, json.endObject());

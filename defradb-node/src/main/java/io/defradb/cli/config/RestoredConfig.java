@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -105,10 +104,11 @@ public final class RestoredConfig {
     return List.of();
   }
 
-  /** Adds the original's settings for logins and audit that the existing file lacks or weakens. */
+  /** Adds the original's protections that the existing file lacks or weakens. */
   private List<String> complete() throws IOException {
     Path file = settings.configFile();
-    Map<String, Object> values = new TreeMap<>(ConfigFile.read(file));
+    Map<String, Object> existing = ConfigFile.read(file);
+    Map<String, Object> values = new TreeMap<>(existing);
     List<String> differences =
         new ArrayList<>(
             List.of("the existing config.yaml stays; the one in the backup was not used"));
@@ -124,8 +124,8 @@ public final class RestoredConfig {
       if (isSame(setting, own, original)) {
         continue;
       }
-      if (SecuritySettings.isWeaker(values, saved, setting)) {
-        values.put(setting.key(), Objects.requireNonNull(saved.get(setting.key())));
+      if (SecuritySettings.isWeaker(existing, saved, setting)) {
+        values.put(setting.key(), saved.getOrDefault(setting.key(), setting.initial()));
         added.add(setting.key());
       } else {
         differences.add(

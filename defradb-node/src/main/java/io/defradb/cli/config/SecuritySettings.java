@@ -51,9 +51,24 @@ final class SecuritySettings {
           Setting.KEY_EXCHANGE,
           Setting.DEVELOPMENT);
 
+  /** The settings that together give the API its certificate. */
+  static final List<Setting> CERTIFICATE =
+      List.of(
+          Setting.TLS,
+          Setting.PUBLIC_KEY_PATH,
+          Setting.PRIVATE_KEY_PATH,
+          Setting.TLS_DOMAINS,
+          Setting.TLS_ACCEPT_TERMS,
+          Setting.TLS_EMAIL,
+          Setting.ACME_DIRECTORY,
+          Setting.ACME_CA_FILE);
+
   /** The settings that name whose logins a node believes. */
   static final List<Setting> AUTHORITIES =
       List.of(Setting.TLS_CLIENT_CA, Setting.OIDC_ISSUER, Setting.OIDC_AUDIENCE);
+
+  /** The scopes of node access control, the most open first. */
+  private static final List<String> SCOPES = List.of("access", "node", "metrics");
 
   private SecuritySettings() {}
 
@@ -76,21 +91,42 @@ final class SecuritySettings {
     return text(file, setting).equals(text(Map.of(), setting));
   }
 
-  /** Returns whether a file lacks a setting of the original's logins, or has a more open value. */
+  private static boolean isOn(Map<String, Object> file, Setting setting) {
+    return Settings.parseSwitch(setting.key(), text(file, setting));
+  }
+
+  private static boolean hasTls(Map<String, Object> file) {
+    return isOn(file, Setting.TLS)
+        || Stream.of(Setting.PUBLIC_KEY_PATH, Setting.PRIVATE_KEY_PATH, Setting.TLS_DOMAINS)
+            .anyMatch(setting -> !isDefault(file, setting));
+  }
+
+  /** Returns whether a file lacks a protection of the original, or has a more open value. */
   static boolean isWeaker(Map<String, Object> file, Map<String, Object> original, Setting setting) {
-    if (isDefault(original, setting)) {
-      return false;
+    if (CERTIFICATE.contains(setting)) {
+      return hasTls(original) && !hasTls(file);
     }
+    String own = text(file, setting);
     String wanted = text(original, setting);
+    boolean isSet = !isDefault(original, setting);
     return switch (setting) {
+      case DEVELOPMENT -> isOn(file, setting) && !isOn(original, setting);
+      case NO_P2P, NO_CONSOLE -> isOn(original, setting) && !isOn(file, setting);
+      case KEY_EXCHANGE -> !isSet;
+      case ALLOWED_HOSTS ->
+          Settings.items(own).contains("*") && !Settings.items(wanted).contains("*");
+      case ALLOWED_ORIGINS ->
+          !own.isEmpty()
+              && !Settings.items(wanted).contains("*")
+              && !Settings.items(wanted).containsAll(Settings.items(own));
+      case NODE_ACP_SCOPE -> SCOPES.indexOf(own) < SCOPES.indexOf(wanted);
       case TOKEN_LIFETIME ->
-          isDefault(file, setting)
-              || Quantities.parseAge(text(file, setting)).compareTo(Quantities.parseAge(wanted))
-                  > 0;
-      case AUDIT_LEVEL -> !text(file, setting).equals("read");
-      case DURABILITY -> isDefault(file, setting);
-      case NO_P2P, NO_CONSOLE -> wanted.equals("true");
-      default -> LOGINS.contains(setting) && isDefault(file, setting);
+          isSet
+              && (Quantities.parseAge(own).isZero()
+                  || Quantities.parseAge(own).compareTo(Quantities.parseAge(wanted)) > 0);
+      case AUDIT_LEVEL -> isSet && !own.equals("read");
+      case DURABILITY -> isSet && isDefault(file, setting);
+      default -> isSet && LOGINS.contains(setting) && isDefault(file, setting);
     };
   }
 }

@@ -282,7 +282,7 @@ public final class Settings {
         : parseSwitch(variable, environment.getOrDefault(variable, ""));
   }
 
-  private static boolean parseSwitch(String name, String value) {
+  static boolean parseSwitch(String name, String value) {
     String word = value.toLowerCase(Locale.ROOT);
     if (FlagValues.isOn(value) || word.equals("yes") || word.equals("on")) {
       return true;
@@ -327,7 +327,7 @@ public final class Settings {
   }
 
   /** Splits a list that is written as one text, at blanks and commas. */
-  private static List<String> items(String text) {
+  static List<String> items(String text) {
     return List.of(text.strip().split("[\\s,]+"));
   }
 

@@ -25,4 +25,8 @@ public record StoreMarker(Path root) {
           file(), "This node does not start without its store, unless it is given --new-store.\n");
     }
   }
+
+  public void delete() throws IOException {
+    Files.deleteIfExists(file());
+  }
 }

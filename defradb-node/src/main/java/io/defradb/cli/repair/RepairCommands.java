@@ -93,7 +93,7 @@ public final class RepairCommands {
         target.get(),
         0,
         call.console().folder().resolve(parent),
-        (backup, store, missingKeys) -> runRepair(call, config, store.database()));
+        (backup, store, keyWarnings) -> runRepair(call, config, store.database()));
   }
 
   private static void runRepair(Call call, NodeConfig config, @Nullable Database backup) {

@@ -11,8 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -98,22 +101,61 @@ public final class RestoredLogins {
       String kind, String name, byte @Nullable [] other, @Nullable List<byte[]> earlier) {
     if (earlier == null) {
       limit(kind, name, other);
-    } else if (kind.equals(LoginStore.GRANT)) {
-      Set<String> revoked = store.granted(name);
-      earlier.forEach(it -> revoked.retainAll(LoginStore.decodeNames(it.length == 0 ? null : it)));
-      revoked.removeAll(LoginStore.decodeNames(other));
-      if (store.change(kind, name, roles -> roles.removeAll(revoked))) {
+    } else if (kind.equals(LoginStore.ROLE)) {
+      limitOlderPartOfRole(name, decodeRole(other), earlier);
+    } else {
+      List<Set<String>> values =
+          earlier.stream().map(it -> LoginStore.decodeNames(it.length == 0 ? null : it)).toList();
+      Set<String> others = LoginStore.decodeNames(other);
+      Predicate<String> wasAlwaysGranted =
+          role -> values.stream().allMatch(it -> it.contains(role));
+      if (kind.equals(LoginStore.BLOCKED)) {
+        values.forEach(others::removeAll); // this store has ended these blocks later
+      }
+      if (store.change(
+          kind,
+          name,
+          roles ->
+              kind.equals(LoginStore.BLOCKED)
+                  ? roles.addAll(others)
+                  : roles.removeIf(wasAlwaysGranted.and(role -> !others.contains(role))))) {
         ended.add("roles of " + name);
       }
     }
   }
 
-  /** Takes over the owner and the access control of a later state of the store. */
-  public void adoptOwner(NodeAccess later) {
-    String owner = later.owner();
-    if (owner == null) {
-      return;
+  private void limitOlderPartOfRole(String name, Role other, List<byte[]> earlier) {
+    Role role = store.role(name);
+    if (role != null) {
+      List<Role> values = earlier.stream().map(RestoredLogins::decodeRole).toList();
+      limitRole(
+          name,
+          new Role(
+              allowed(role.read(), values.stream().map(Role::read), other.read()),
+              allowed(role.write(), values.stream().map(Role::write), other.write())));
     }
+  }
+
+  /** Returns the collections that another copy allows, and those that this store has added. */
+  private static Set<String> allowed(
+      Set<String> own, Stream<Set<String>> earlier, Set<String> other) {
+    Set<String> always = earlier.reduce(own, RestoredLogins::common);
+    Set<String> allowed = new TreeSet<>(other);
+    if (!always.contains(CollectionRights.EVERY)) {
+      own.stream().filter(it -> !always.contains(it)).forEach(allowed::add);
+    }
+    return allowed;
+  }
+
+  /** Returns a role without collections for a missing record. */
+  private static Role decodeRole(byte @Nullable [] stored) {
+    return stored == null || stored.length == 0
+        ? new Role(Set.of(), Set.of())
+        : LoginStore.decodeRole(stored);
+  }
+
+  /** Takes over the owner of another state of the store, and enables access control if it has. */
+  public void adoptOwner(String owner, boolean isEnabled) {
     if (node.owner() == null) {
       node.configure(owner);
       ended.add("administration by everybody");
@@ -121,8 +163,7 @@ public final class RestoredLogins {
       ended.add("the former owner " + node.owner());
       node.replaceOwner(Principal.NODE, owner);
     }
-    if (node.status() == NodeAccess.Status.DISABLED
-        && later.status() == NodeAccess.Status.ENABLED) {
+    if (node.status() == NodeAccess.Status.DISABLED && isEnabled) {
       node.reEnable(Principal.NODE);
       ended.add("administration by everybody");
     }

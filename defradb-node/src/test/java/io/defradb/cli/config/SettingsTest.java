@@ -341,4 +341,30 @@ class SettingsTest {
     assertThat(DotEnv.entries("# secrets\rA=one\rB=two\r").get("A").alteration())
         .isEqualTo(DotEnv.Alteration.RETURN);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "{} | {api.tls: true, api.pubkeypath: certs/server.crt} | TLS | true",
+        "{api.tls: false} | {api.tls: true, api.pubkeypath: a.crt} | PUBLIC_KEY_PATH | a.crt",
+        "{} | {api.acme.domains: [db.example]} | TLS_DOMAINS | db.example",
+        "{api.pubkeypath: b.crt} | {api.tls: true, api.pubkeypath: a.crt} | PUBLIC_KEY_PATH | b.crt",
+        "{api.pubkeypath: b.crt} | {api.acme.domains: [db.example]} | TLS_DOMAINS | ''",
+        "{development: yes} | {} | DEVELOPMENT | false",
+        "{net.kms: pubsub} | {net.kms: none} | KEY_EXCHANGE | none",
+        "{acp.node.scope: access} | {} | NODE_ACP_SCOPE | node",
+        "{acp.node.scope: metrics} | {} | NODE_ACP_SCOPE | metrics",
+        "{api.allowed-origins: [a, b]} | {api.allowed-origins: [a]} | ALLOWED_ORIGINS | a",
+        "{api.allowed-hosts: [\"*\"]} | {} | ALLOWED_HOSTS | ''",
+        "{api.allowed-hosts: [new.lan]} | {api.allowed-hosts: [old.lan]} | ALLOWED_HOSTS | new.lan"
+      })
+  void givenAnExistingFile_whenRestored_thenItIsNotMoreOpenThanTheOriginal(
+      String existing, String original, Setting setting, String value) throws Exception {
+    write(existing);
+
+    new RestoredConfig(settings(), original, original).write(true, true);
+
+    assertThat(settings().text(setting)).isEqualTo(value);
+  }
 }

@@ -255,6 +255,29 @@ class RestoreDayTest {
   }
 
   @Test
+  void givenAnAbandonedBackupWithANewOwnerAndANarrowedRole_thenBothHold() throws Exception {
+    node.ok("PUT", "/roles/staff", "{'read':['Book','Note']}");
+    node.cli.run("backup create old --include-keys").ok();
+    node.ok("PUT", "/roles/staff", "{'read':['Book']}");
+    Person next = Person.make(KeyType.SECP256K1);
+    node.cli.run("client acp node set-owner " + next.did()).ok();
+    node.backUp("-i", next.key());
+    node.cli.run("backup restore old --rootdir new").ok();
+    switchToRestored();
+    node.ok("PUT", "/roles/staff", "{'read':['Book','Memo','Note']}");
+    node.backUp();
+
+    assertThat(node.cli.run("backup restore target --rootdir again").ok().err())
+        .contains("the former owner " + ClosedNode.OWNER.did());
+    node.close();
+    node = new ClosedNode(folder.resolve("again"));
+
+    assertThat(node.send(node.owner, "GET", "/roles", "").statusCode()).isEqualTo(403);
+    assertThat(node.send(node.token(next), "GET", "/roles", "").body())
+        .contains("[\"Book\",\"Memo\"]");
+  }
+
+  @Test
   void givenANewestBackupWithoutKeys_thenAnOlderBackupSuppliesThem() throws Exception {
     node.backUp();
     node.addBook(node.owner, "a");
@@ -303,12 +326,15 @@ class RestoreDayTest {
       throws Exception {
     node.ok("POST", "/schema", "type Reading { n: Int }");
     node.ok("PUT", "/retention/Reading", "{'evictAfter':'1h','dropUnconfirmed':true}");
+    node.ok("POST", "/schema", "type Dropped { m: Int }");
+    node.ok("PUT", "/retention/Dropped", "{'evictAfter':'1h','dropUnconfirmed':true}");
     node.backUp();
     node.ok("DELETE", "/retention/Reading", "");
+    node.cli.run("client collection drop --force --name Dropped").ok();
     node.backUp();
 
     assertThat(node.cli.run(RESTORE + " --backup 1").ok().err())
-        .contains("the retention policy of Reading");
+        .contains("the retention policy of Reading", "the retention policy of Dropped");
 
     switchToRestored();
     assertThat(node.ok("GET", "/retention", "").toString()).doesNotContain("evictAfter");

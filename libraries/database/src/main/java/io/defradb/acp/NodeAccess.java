@@ -196,6 +196,12 @@ public final class NodeAccess {
     return relationships.owner(NODE);
   }
 
+  /** Returns when the owner was set; {@code null} if node access control is not configured. */
+  public @Nullable Instant ownerSince() {
+    byte[] record = store.get(KEYS.owner(POLICY.number(), NODE.resource(), NODE.object()));
+    return record == null ? null : Relationships.time(record);
+  }
+
   /**
    * Replaces the owner, who then has no relation to the node. Only the owner and the node itself
    * may do that.

@@ -13,8 +13,8 @@ public final class RestoredPolicies {
   private RestoredPolicies() {}
 
   /**
-   * Removes the policies that a later state of the store has changed or removed, and returns the
-   * names of their collections.
+   * Removes the policies that a later state of the store has changed or removed, also by dropping
+   * their collections, and returns the names of their collections.
    */
   public static List<String> removeChanged(Database restored, Transaction newer) {
     List<String> names = new ArrayList<>();
@@ -22,12 +22,13 @@ public final class RestoredPolicies {
       for (CollectionVersion collection : transaction.catalog().active()) {
         CollectionVersion later =
             newer.catalog().activeById(collection.collectionId()).orElse(null);
-        if (later == null || collection.isView()) {
+        if (collection.isView()) {
           continue;
         }
         var records = new RetentionRecords(transaction, collection);
         RetentionPolicy policy = records.policy();
-        if (policy != null && !policy.equals(new RetentionRecords(newer, later).policy())) {
+        if (policy != null
+            && (later == null || !policy.equals(new RetentionRecords(newer, later).policy()))) {
           records.setPolicy(null);
           names.add(collection.name());
         }
