@@ -1,8 +1,13 @@
 package io.defradb.cli.config;
 
 import io.defradb.cli.command.CommandException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,9 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class DotEnv {
   private static final String BLANKS = "\t\u000b\f\r \u0085\u00a0";
   private static final Pattern VARIABLE = Pattern.compile("(\\\\)?\\$(\\()?\\{?([A-Z0-9_]+)?}?");
+  private static final Pattern SWALLOWED = Pattern.compile("\\r(export )?DEFRA_");
 
   private final String text;
   private final Map<String, Entry> entries = new LinkedHashMap<>();
+  private final Set<String> mistakes = new LinkedHashSet<>();
+  private final Set<String> contradicted = new TreeSet<>();
   private int at;
 
   /** The worst alteration of the value that is being read. */
@@ -80,13 +88,44 @@ final class DotEnv {
   }
 
   static Map<String, Entry> entries(String text) {
+    return read(text).entries;
+  }
+
+  /**
+   * Describes the lines that have no effect, although they look like settings of the node.
+   *
+   * @param important the variables that must have only one value
+   */
+  static List<String> mistakes(String text, Set<String> important) {
+    DotEnv file = read(text);
+    List<String> mistakes = new ArrayList<>(file.mistakes);
+    file.contradicted.stream()
+        .filter(important::contains)
+        .forEach(
+            name -> mistakes.add("has several values for " + name + ", and only the last counts"));
+    return mistakes;
+  }
+
+  private static DotEnv read(String text) {
     var file = new DotEnv(text.replace("\r\n", "\n"));
     while (file.findAssignment()) {
-      String name = file.name();
-      file.entries.put(name, file.entry());
+      int start = file.at;
+      file.add(file.name(), file.entry(), start);
     }
     file.entries.remove(""); // a line without a name has no effect
-    return file.entries;
+    return file;
+  }
+
+  private void add(String name, Entry entry, int start) {
+    Entry former = entries.put(name, entry);
+    if (former != null && !former.value().equals(entry.value())) {
+      contradicted.add(name);
+    }
+    if (name.isEmpty() && entry.written().contains("DEFRA_")) {
+      mistakes.add("lacks a = in line " + line(start));
+    } else if (SWALLOWED.matcher(entry.written()).find()) {
+      mistakes.add("has lines that end with CR instead of LF, which count as one line");
+    }
   }
 
   /** Skips whitespace, empty lines and comments. */

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * settings that concern security.
  */
 final class MisspelledSettings {
-  private static final Pattern VARIABLE = Pattern.compile("(?i)DEFRA(?:DB)?_(.+)");
+  /** Matches a variable, also after a command of another shell, such as {@code set}. */
+  private static final Pattern VARIABLE = Pattern.compile("(?i)(?:\\w+\\s+)?DEFRA(?:DB)?_(.+)");
 
   /**
    * Matches keys that concern security, whatever setting they were meant as. A section is a key if

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * A password that protects stored keys. The syntax of the secret file can alter it, and the user
@@ -14,6 +15,9 @@ import java.util.function.Predicate;
  * protects nothing new, and keys that it protects already open with a warning.
  */
 public final class Secret {
+  private static final Pattern PASTED =
+      Pattern.compile("^[\\p{Pi}\\p{Pf}\\p{Z}\\p{C}]|[\\p{Pi}\\p{Pf}\\p{Z}\\p{C}]\\z");
+
   private final Call call;
   private final String name;
   private final String file;
@@ -42,6 +46,11 @@ public final class Secret {
       throw new CommandException(describe(name, file, entry));
     }
     warnIfAltered();
+    if (PASTED.matcher(entry.value()).find()) {
+      call.warn(
+          name
+              + " begins or ends with a typographic quote or an invisible character, which is a part of the password");
+    }
     return entry.value();
   }
 

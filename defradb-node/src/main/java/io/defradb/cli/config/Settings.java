@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -126,6 +127,7 @@ public final class Settings {
   /** The variables that the secret file has supplied. */
   private final Map<String, DotEnv.Entry> supplied = new HashMap<>();
 
+  private String secretText = "";
   private @Nullable Map<String, Object> file;
 
   private Settings(Call call, Map<String, String> environment, Path root) {
@@ -367,6 +369,10 @@ public final class Settings {
         && Files.notExists(call.console().folder().resolve(secretFile))) {
       mistakes.add("the secret file " + secretFile + " does not exist");
     }
+    Set<String> important =
+        new HashSet<>(Set.of(BACKUP_PASSPHRASE, Setting.KEYRING_SECRET.variable()));
+    SecuritySettings.ALL.forEach(setting -> important.add(setting.variable()));
+    DotEnv.mistakes(secretText, important).forEach(it -> mistakes.add(secretFile + " " + it));
     Set<String> repeated = ConfigFile.contradictedKeys(configFile());
     SecuritySettings.ALL.stream()
         .map(Setting::key)
@@ -466,8 +472,8 @@ public final class Settings {
   private void loadSecretFile() {
     String name = text(Setting.SECRET_FILE);
     try {
-      DotEnv.entries(TextEncoding.read(call.console().folder().resolve(name)))
-          .forEach((variable, entry) -> supply(variable, entry, name));
+      secretText = TextEncoding.read(call.console().folder().resolve(name));
+      DotEnv.entries(secretText).forEach((variable, entry) -> supply(variable, entry, name));
     } catch (CommandException e) {
       throw new CommandException(e.getMessage() + " of " + name, e);
     } catch (NoSuchFileException e) {
@@ -486,6 +492,10 @@ public final class Settings {
     boolean isCheckedWhenUsed =
         variable.equals(BACKUP_PASSPHRASE) || variable.equals(Setting.KEYRING_SECRET.variable());
     if (entry.isShortened() && !isCheckedWhenUsed && OWN_VARIABLE.matcher(variable).matches()) {
+      if (entry.alteration() == DotEnv.Alteration.RETURN) { // messages would show the next lines
+        throw new CommandException(
+            "a line ends with CR instead of LF after the value for " + variable);
+      }
       call.warn(Secret.describe(variable, secretFile, entry));
     }
   }

@@ -93,6 +93,12 @@ class SecretTest {
         .doesNotContain("OTHER", "zq", "XW1");
   }
 
+  @Test
+  void givenTypographicQuotes_whenAKeyringIsCreated_thenAWarningSaysThatTheyCount()
+      throws Exception {
+    assertThat(withFile("\u201czq\u201d").run(GENERATE).ok().err()).contains("typographic quote");
+  }
+
   private InProcessCli withFile(String written) throws IOException {
     Files.writeString(folder.resolve(".env"), "WHOLE=b\nSHORT=a$B\n" + VARIABLE + "=" + written);
     return new InProcessCli(folder, Map.of());

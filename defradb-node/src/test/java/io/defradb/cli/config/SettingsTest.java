@@ -367,4 +367,28 @@ class SettingsTest {
 
     assertThat(settings().text(setting)).isEqualTo(value);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "set DEFRA_API_REQUIRE_AUTH=true | did you mean DEFRA_API_REQUIRE_AUTH",
+        "A=1~DEFRA_API_REQUIRE_AUTH true | .env lacks a = in line 2",
+        "A=1^DEFRA_API_REQUIRE_AUTH=true | .env has lines that end with CR",
+        "DEFRA_API_TLS=true~DEFRA_API_TLS=false | .env has several values for DEFRA_API_TLS"
+      })
+  void givenALineOfTheSecretFileWithoutEffect_thenItIsAMistake(String text, String mistake)
+      throws Exception {
+    Files.writeString(folder.resolve(".env"), text.replace('~', '\n').replace('^', '\r'));
+
+    assertThat(settings().securityMistakes()).singleElement().asString().contains(mistake);
+  }
+
+  @Test
+  void givenASettingThatWouldIncludeTheNextLines_thenTheErrorShowsNoSecret() throws Exception {
+    Files.writeString(folder.resolve(".env"), "DEFRA_API_TLS=true\rDEFRA_KEYRING_SECRET=hidden\r");
+
+    assertThatThrownBy(this::settings)
+        .hasMessage("a line ends with CR instead of LF after the value for DEFRA_API_TLS of .env");
+  }
 }
