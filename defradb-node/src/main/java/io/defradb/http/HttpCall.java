@@ -195,6 +195,14 @@ public final class HttpCall {
     return transactions.transact(isReadOnly, transaction -> runCancellable(transaction, work));
   }
 
+  /**
+   * Makes the commit of a transaction wait for the disk. Call it for a change that can end a right,
+   * which a power failure must not bring back.
+   */
+  public void syncAtCommit(Transaction transaction) {
+    transaction.afterCommit(transactions::sync);
+  }
+
   private <T> T runCancellable(Transaction transaction, Function<Transaction, T> work) {
     transaction.onRead(query::checkCancelled);
     try {

@@ -69,6 +69,11 @@ public final class TransactionSessions implements AutoCloseable {
     return session;
   }
 
+  /** See {@link Database#sync}. */
+  void sync() {
+    database.sync();
+  }
+
   /** Begins a transaction for one request. */
   Transaction begin(boolean isReadOnly) {
     return database.begin(isReadOnly);

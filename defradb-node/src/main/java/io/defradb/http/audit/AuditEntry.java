@@ -105,6 +105,9 @@ final class AuditEntry implements Auditor.Entry {
         && !log.takesRejection(request.address(), Objects.requireNonNullElse(keyId, user))) {
       return;
     }
+    if (request.transaction() != 0 && (event == AuditEvent.RIGHTS || event == AuditEvent.ADMIN)) {
+      log.noteInTransaction(request.transaction(), event);
+    }
     JsonWriter line = log.line(event.word());
     optional(line, "user", user);
     optional(line, "login", caller.login());
@@ -151,6 +154,9 @@ final class AuditEntry implements Auditor.Entry {
       return null;
     }
     AuditEvent event = AuditEvent.of(operation);
+    if (event == AuditEvent.WRITE && operation.tag().equals("transaction")) {
+      return log.eventOfEnd(request.transaction());
+    }
     return event == AuditEvent.READ && !rights.written.isEmpty() ? AuditEvent.WRITE : event;
   }
 

@@ -1,5 +1,6 @@
 package io.defradb.http.audit;
 
+import io.defradb.cache.LruMap;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -19,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
 
@@ -35,12 +38,18 @@ public final class AuditLog implements Auditor {
   /** Callers without rights must not be able to fill the disk. */
   private static final int REJECTIONS_PER_MINUTE_MAX = 60;
 
+  private static final int TRANSACTIONS_MAX = 10_000;
   private static final int BLOCK_BYTES = 4096;
   private static final int LINE_BYTES_MAX = 1 << 20;
 
   private final AuditSettings settings;
   private final InstantSource clock;
   private final MinuteCounts rejections;
+
+  /** The event of the administrative requests that have run in each transaction of a client. */
+  private final Map<Long, AuditEvent> transactions =
+      Collections.synchronizedMap(new LruMap<>(TRANSACTIONS_MAX));
+
   private volatile long lost;
   private boolean hasPartialLine;
 
@@ -115,6 +124,16 @@ public final class AuditLog implements Auditor {
 
   boolean includes(AuditSettings.Level level) {
     return level.compareTo(settings.level()) <= 0;
+  }
+
+  /** Notes an administrative request, whose effect depends on the end of its transaction. */
+  void noteInTransaction(long id, AuditEvent event) {
+    transactions.merge(id, event, (first, next) -> first == AuditEvent.RIGHTS ? first : next);
+  }
+
+  /** Returns the event for the commit or discard of a transaction. */
+  AuditEvent eventOfEnd(long id) {
+    return transactions.getOrDefault(id, AuditEvent.WRITE);
   }
 
   /**

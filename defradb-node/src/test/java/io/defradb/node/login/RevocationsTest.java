@@ -11,6 +11,8 @@ import io.defradb.node.testing.BackedUpNode;
 import io.defradb.node.testing.ClosedNode;
 import io.defradb.node.testing.Person;
 import io.defradb.node.testing.TestNodes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -306,5 +309,44 @@ class RevocationsTest {
 
     assertThat(titles(bob, "Shelf")).isEmpty();
     assertThat(titles(eve, "Shelf")).isEmpty();
+  }
+
+  @Test
+  void givenTheEndOfARight_thenItIsSyncedBeforeItsResponse() throws Exception {
+    String book = node.addBook(node.owner, "diary");
+    String admin = "{'Relation':'admin','TargetActor':'" + BOB + "'}";
+    node.relate("POST", "Book", book, "reader", BOB);
+    node.ok("POST", "/acp/node/relationship", admin);
+
+    for (Callable<?> revocation :
+        List.<Callable<?>>of(
+            () -> node.relate("DELETE", "Book", book, "reader", BOB),
+            () -> node.relate("POST", "Book", book, "banned", BOB),
+            () -> node.ok("DELETE", "/acp/node/relationship", admin),
+            () -> node.cli.run("client api-key revoke " + bob).ok())) {
+      long acknowledged = marks().getLong(0);
+      revocation.call();
+      assertThat(marks().getLong(Long.BYTES)).isGreaterThan(acknowledged);
+    }
+  }
+
+  /** Returns the store's numbers of its last acknowledged write and its last synced write. */
+  private ByteBuffer marks() throws IOException {
+    return ByteBuffer.wrap(Files.readAllBytes(node.root.resolve("data/ACKNOWLEDGED")));
+  }
+
+  @Test
+  void givenARevocationInATransaction_thenTheAuditLogHasTheEndOfThatTransaction() throws Exception {
+    String admin = "{'Relation':'admin','TargetActor':'" + BOB + "'}";
+    for (String end : List.of("DELETE", "POST")) {
+      String id = node.ok("POST", "/tx", "").get("id").asText();
+      node.send(node.owner, "DELETE", "/acp/node/relationship", admin, "x-defradb-tx", id);
+      node.ok(end, "/tx/" + id, "");
+
+      assertThat(node.audit())
+          .filteredOn(line -> line.path("transaction").asText().equals(id))
+          .extracting(line -> line.get("method").asText() + " " + line.get("path").asText())
+          .containsExactly("DELETE /api/v0/acp/node/relationship", end + " /api/v0/tx/" + id);
+    }
   }
 }

@@ -76,8 +76,22 @@ record DocumentRelationshipEndpoint(Method method, boolean isWarning) implements
                       "the actor can still read the document, by another relationship or by that of *");
             }
           }
+          if (!access.isExternal()
+              && (method != Method.POST || isBan(transaction, collection, relationship))) {
+            call.syncAtCommit(transaction);
+          }
           return Response.json(json.endObject());
         });
+  }
+
+  private static boolean isBan(
+      Transaction transaction, CollectionVersion collection, Relationship relationship) {
+    CollectionVersion.Policy link = collection.policy();
+    return link != null
+        && transaction
+            .rights()
+            .rules(link.id())
+            .isSubtracted(link.resourceName(), relationship.relation());
   }
 
   private static CollectionVersion collection(Transaction transaction, String name) {

@@ -20,6 +20,7 @@ record NodeAccessSwitchEndpoint(Operation operation, BiConsumer<NodeAccess, Prin
         false,
         transaction -> {
           change.accept(transaction.nodeAccess(), call.principal());
+          call.syncAtCommit(transaction);
           return Response.empty();
         });
   }

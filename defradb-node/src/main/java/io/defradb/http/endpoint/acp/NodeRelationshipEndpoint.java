@@ -48,6 +48,7 @@ record NodeRelationshipEndpoint(Method method, boolean isWarning) implements End
     return call.transact(
         false,
         transaction -> {
+          call.syncAtCommit(transaction);
           NodeAccess access = transaction.nodeAccess();
           var json = new JsonWriter().beginObject();
           if (method == Method.POST) {

@@ -52,6 +52,9 @@ record LoginRoute(Operation operation, Logins logins, Handler handler) implement
                 ErrorCode.UNSUPPORTED,
                 "API keys and roles need node access control: start the node with --node-acp-enable true --identity FILE, or re-enable it");
           }
+          if (!isReadOnly) {
+            call.syncAtCommit(transaction);
+          }
           return Response.json(handler.handle(call, logins.store(transaction), transaction));
         });
   }
