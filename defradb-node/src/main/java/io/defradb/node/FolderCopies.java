@@ -19,11 +19,15 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -147,10 +151,9 @@ final class FolderCopies implements OtherCopies {
         var files = new CopySearch(new ExportSearch(order.docIds(), fields.apply(order)), erased);
         var walk = new Walk(files);
         try {
-          Files.walkFileTree(root, walk);
-          if (walk.found == null && !store.startsWith(root)) {
-            Files.walkFileTree(store, walk);
-          }
+          walk.add(root);
+          walk.add(store);
+          walk.run();
         } catch (IOException e) {
           walk.visitFileFailed(root, e);
         }
@@ -166,11 +169,27 @@ final class FolderCopies implements OtherCopies {
   /** Visits files until it finds a copy. */
   private final class Walk extends SimpleFileVisitor<Path> {
     private final CopySearch files;
+    private final Deque<Path> unsearched = new ArrayDeque<>();
+    private final Set<Path> started = new HashSet<>();
     private int count;
     private @Nullable Copy found;
 
     Walk(CopySearch files) {
       this.files = files;
+    }
+
+    /** Adds a real path to the search, unless the search includes it. */
+    void add(Path start) {
+      if (started.stream().noneMatch(start::startsWith)) {
+        started.add(start);
+        unsearched.add(start);
+      }
+    }
+
+    void run() throws IOException {
+      while (found == null && !unsearched.isEmpty()) {
+        Files.walkFileTree(unsearched.remove(), this);
+      }
     }
 
     @Override
@@ -185,6 +204,9 @@ final class FolderCopies implements OtherCopies {
                 + ": move the other files out");
       }
       try {
+        if (attributes.isSymbolicLink() && Files.exists(file)) {
+          add(file.toRealPath());
+        }
         long modified = attributes.lastModifiedTime().toMillis();
         String copy = attributes.isRegularFile() ? describe(file) : null;
         if (copy == null) {
@@ -211,8 +233,7 @@ final class FolderCopies implements OtherCopies {
       giveUp(
           file,
           file
-              + " has a part of a deleted or unfinished backup, which may have the documents"
-              + REMEDY);
+              + " has a part of a deleted or unfinished backup, which may have the documents. Delete all its parts, or move the target out of the node's folder");
     }
 
     private FileVisitResult giveUp(Path file, String description) {

@@ -101,6 +101,16 @@ class FolderCopiesTest {
   }
 
   @Test
+  void givenALinkToAnotherDisk_thenItsExportCounts(@TempDir Path disk) throws IOException {
+    Files.createSymbolicLink(root.resolve("backups"), disk);
+    Files.createSymbolicLink(disk.resolve("loop"), root);
+    assertThat(copies.find(ORDER)).isEmpty();
+
+    Files.writeString(disk.resolve("users.json"), EXPORT);
+    assertThat(copies.find(ORDER).orElseThrow()).contains("users.json has the documents");
+  }
+
+  @Test
   void givenAChunk_thenItCountsUnlessALaterBackupUsesIt() throws IOException {
     write("chunks/" + CHUNK, new byte[100]);
     Path later = write(MANIFEST, manifest("2999"));
