@@ -74,6 +74,15 @@ public record BackupRepository(BackupTarget target) {
     return names;
   }
 
+  /** Returns whether another manifest has the number of the manifest with this name. */
+  boolean hasRival(String name) throws IOException {
+    String prefix = name.substring(0, name.indexOf('-') + 1);
+    return target.list(MANIFESTS).stream()
+        .map(BackupTarget.Item::name)
+        .anyMatch(
+            it -> it.startsWith(prefix) && !it.equals(name) && MANIFEST.matcher(it).matches());
+  }
+
   /**
    * Returns the greatest number among the backups that the target hides, which can return; 0 =
    * none. The target warns of them.

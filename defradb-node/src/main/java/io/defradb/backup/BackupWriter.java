@@ -30,6 +30,7 @@ public final class BackupWriter {
   private final StoredChunks stored;
   private final List<Backup> earlier;
   private final Map<String, StoreFile> reusable = new HashMap<>();
+  private final Set<String> namesAtStart;
   private final boolean allowsNewStore;
   private final LongConsumer progress;
   private long addedBytes;
@@ -52,6 +53,7 @@ public final class BackupWriter {
       throws IOException {
     this.repository = repository;
     this.earlier = List.copyOf(earlier);
+    this.namesAtStart = Set.copyOf(repository.names().values());
     this.allowsNewStore = allowsNewStore;
     this.progress = progress;
     this.stored = stored;
@@ -106,10 +108,32 @@ public final class BackupWriter {
     }
     byte[] content = manifest.write(new JsonWriter()).toBytes();
     TreeMap<Integer, String> names = repository.names();
+    requireNoNewerBackup(names, manifest);
     int number = Math.max(names.isEmpty() ? 0 : names.lastKey(), repository.checkHidden()) + 1;
     String name = BackupRepository.manifestName(number, content);
     put(name, content);
+    if (repository.hasRival(name)) {
+      repository.target().delete(name);
+      throw overlap();
+    }
     return new Backup(number, name, manifest);
+  }
+
+  /** Rejects a backup that another run has overtaken, because the last number counts as newest. */
+  private void requireNoNewerBackup(Map<Integer, String> names, BackupManifest manifest)
+      throws IOException {
+    for (Map.Entry<Integer, String> other : names.entrySet()) {
+      if (!namesAtStart.contains(other.getValue())
+          && repository.get(other.getKey()).manifest().time().isAfter(manifest.time())) {
+        throw overlap();
+      }
+    }
+  }
+
+  private static DefraException overlap() {
+    return new DefraException(
+        ErrorCode.BUSY,
+        "another run has added a backup to the target meanwhile, so this backup was not added. Run one create at a time");
   }
 
   /**

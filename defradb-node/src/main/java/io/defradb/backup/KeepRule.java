@@ -45,9 +45,10 @@ public record KeepRule(int count, Duration age, Predicate<BackupKeys> hasOtherPa
       BackupRepository repository,
       StoredChunks stored,
       BackupManifest newest,
-      Instant now,
+      Instant clientTime,
       Consumer<String> warnings)
       throws IOException {
+    Instant now = Collections.min(List.of(clientTime, newest.time())); // either clock may be ahead
     List<Backup> backups =
         repository.all(
             damage -> {
