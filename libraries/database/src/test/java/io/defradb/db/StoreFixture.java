@@ -38,7 +38,7 @@ public final class StoreFixture implements AutoCloseable {
   private String sdl = "";
   private long seqAfterSchema;
 
-  private StoreFixture(@Nullable Signer signer) {
+  private StoreFixture(@Nullable Signer signer, InstantSource clock) {
     this.database =
         StoreDatabase.open(
             store,
@@ -49,16 +49,20 @@ public final class StoreFixture implements AutoCloseable {
                     new DocumentIndexes(new IndexKeys(null)),
                     WriteRandom.of(new Random(2)),
                     AccessControl.OPEN,
-                    InstantSource.system())),
+                    clock)),
             events);
   }
 
   public static StoreFixture inMemory() {
-    return new StoreFixture(null);
+    return withClock(InstantSource.system());
+  }
+
+  public static StoreFixture withClock(InstantSource clock) {
+    return new StoreFixture(null, clock);
   }
 
   public static StoreFixture signedBy(Signer signer) {
-    return new StoreFixture(signer);
+    return new StoreFixture(signer, InstantSource.system());
   }
 
   public void addSchema(String text) {

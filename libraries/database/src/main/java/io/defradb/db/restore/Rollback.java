@@ -89,6 +89,12 @@ public final class Rollback {
           && HistoryGap.all(transaction.local()).stream().anyMatch(gap -> gap.contains(time))) {
         differences.add("the node was later restored from a backup that ends before that time");
       }
+      if (wanted instanceof RestorePoint.Time
+          && ClockJumps.surround(
+              transaction.log(), rewritten == null ? 0 : LogKeys.seq(rewritten), point, time)) {
+        differences.add(
+            "the node's clock was set back around that time, so later changes can have earlier times (a sequence number is exact for documents)");
+      }
     }
     if (!differences.isEmpty() && !isInexactAccepted) {
       throw new UnreachablePointException(differences, true);
