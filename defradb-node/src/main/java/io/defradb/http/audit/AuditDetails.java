@@ -66,7 +66,8 @@ final class AuditDetails {
 
   private static final Pattern TYPE = Pattern.compile("\\btype\\s+(\\w+)\\s*[{@]");
   static final int BODY_BYTES_MAX = 1 << 20;
-  private static final int VALUE_CHARACTERS_MAX = 1024;
+  private static final int VALUE_CHARACTERS_MAX = BODY_BYTES_MAX;
+  private static final int FAILED_VALUE_CHARACTERS_MAX = 1024;
 
   private AuditDetails() {}
 
@@ -157,12 +158,13 @@ final class AuditDetails {
         && !value.isEmpty()
         && ApiKey.idOf(value) == null) {
       // An endpoint may read either of two arguments with one name, so neither hides the other.
-      details.merge(
-          name,
-          value.length() <= VALUE_CHARACTERS_MAX
-              ? value
-              : value.substring(0, VALUE_CHARACTERS_MAX) + "...",
-          (one, other) -> one + "," + other);
+      details.merge(name, value, (one, other) -> one + "," + other);
     }
+  }
+
+  /** Limits a value. That of a successful request stays long enough to repeat the request. */
+  static String shorten(String value, boolean isSuccess) {
+    int max = isSuccess ? VALUE_CHARACTERS_MAX : FAILED_VALUE_CHARACTERS_MAX;
+    return value.length() <= max ? value : value.substring(0, max) + "...";
   }
 }

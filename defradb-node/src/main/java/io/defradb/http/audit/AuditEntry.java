@@ -124,17 +124,14 @@ final class AuditEntry implements Auditor.Entry {
     if (event == AuditEvent.RIGHTS || event == AuditEvent.ADMIN) {
       AuditDetails.ofResult(response).forEach(details::putIfAbsent);
     }
+    boolean isOk = event != AuditEvent.DENIED && isSuccess(response);
     if (!details.isEmpty()) {
       line.name("details").beginObject();
-      details.forEach((name, value) -> line.name(name).string(value));
+      details.forEach((name, value) -> line.name(name).string(AuditDetails.shorten(value, isOk)));
       line.endObject();
     }
     optional(line, "reason", loginFailure);
-    log.write(
-        line.name("status")
-            .number(response.status())
-            .name("ok")
-            .bool(event != AuditEvent.DENIED && isSuccess(response)));
+    log.write(line.name("status").number(response.status()).name("ok").bool(isOk));
   }
 
   private @Nullable AuditEvent event(int status) {

@@ -40,7 +40,7 @@ public final class AuditLog implements Auditor {
 
   private static final int TRANSACTIONS_MAX = 10_000;
   private static final int BLOCK_BYTES = 4096;
-  private static final int LINE_BYTES_MAX = 1 << 20;
+  private static final int LINE_BYTES_MAX = 8 << 20;
 
   private final AuditSettings settings;
   private final InstantSource clock;
