@@ -16,6 +16,7 @@ import io.defradb.engine.DatabaseEngine;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.http.endpoint.backup.CheckpointSource;
+import io.defradb.http.login.KeyRecipients;
 import io.defradb.identity.Keyring;
 import io.defradb.multiformats.Bytes;
 import io.defradb.storage.StoreCheckpoint;
@@ -32,6 +33,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 
 /** Takes copies of a running node for backups, and decides which callers get them. Thread-safe. */
 final class NodeCheckpoints implements CheckpointSource {
@@ -61,7 +63,7 @@ final class NodeCheckpoints implements CheckpointSource {
     try {
       SortedMap<String, Bytes> keys = keys();
       Instant time = clock.instant();
-      boolean isRecorded = record(time);
+      boolean isRecorded = record(time, withKeys && !caller.isTrusted() ? caller : null);
       checkpoint = engine.store().checkpoint();
       if (!keys.equals(keys())) {
         throw new DefraException(ErrorCode.BUSY, "the keys changed during the backup: repeat it");
@@ -104,11 +106,21 @@ final class NodeCheckpoints implements CheckpointSource {
     }
   }
 
-  /** Returns false if the store rejects writes, because it then needs its backup most. */
-  private boolean record(Instant time) {
+  /**
+   * Returns false if the store rejects writes, because it then needs its backup most.
+   *
+   * @param recipient gets the keys; {@code null} = nobody but the node itself
+   */
+  private boolean record(Instant time, @Nullable Principal recipient) {
     try {
       ConflictRetry.OWN.commit(
-          engine.database(), transaction -> BackupTimes.add(transaction.local(), time));
+          engine.database(),
+          transaction -> {
+            BackupTimes.add(transaction.local(), time);
+            if (recipient != null) {
+              new KeyRecipients(transaction.local()).add(recipient.did());
+            }
+          });
       return true;
     } catch (DefraException rejected) {
       return false;

@@ -30,6 +30,7 @@ import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.http.login.RestoredLogins;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.job.replicator.RestoredReplicators;
+import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.rocksdb.StoreFolder;
 import io.defradb.storage.sealed.KeyRotation;
@@ -237,6 +238,34 @@ public final class RestoredStore implements AutoCloseable {
               + "). They leave the files when the node runs");
     }
     return ended;
+  }
+
+  /** Returns the collections that another backup protects by a policy that they lack here. */
+  public List<String> lessProtectedThan(RestoredStore other) {
+    try (Transaction own = database().begin(true);
+        Transaction others = other.database().begin(true)) {
+      return own.catalog().active().stream()
+          .filter(
+              collection ->
+                  others
+                      .catalog()
+                      .activeByName(collection.name())
+                      .map(CollectionVersion::policy)
+                      .filter(
+                          policy ->
+                              !policy.hasResourceOf(collection.policy())
+                                  || !collection
+                                      .fieldPolicies()
+                                      .entrySet()
+                                      .containsAll(
+                                          policy.fields().entrySet().stream()
+                                              .filter(
+                                                  it -> collection.field(it.getKey()).isPresent())
+                                              .toList()))
+                      .isPresent())
+          .map(CollectionVersion::name)
+          .toList();
+    }
   }
 
   /**

@@ -71,11 +71,13 @@ final class LaterBackups {
   Backup restrict(RestoredStore store, @Nullable Bytes key, Path parent) throws IOException {
     store.owner().ifPresent(owner -> owners.put(restored, owner));
     for (Backup backup : abandoned()) {
-      apply(backup, key, parent, store::restrictToAbandoned);
+      if (!backup.equals(restored)) {
+        apply(store, backup, key, parent, store::restrictToAbandoned);
+      }
     }
     Backup known = restored;
     for (Backup backup : newestFirst) {
-      if (apply(backup, key, parent, store::restrictTo)) {
+      if (apply(store, backup, key, parent, store::restrictTo)) {
         known = backup;
         break;
       }
@@ -116,7 +118,7 @@ final class LaterBackups {
    * Returns the last backup of each feed that the node has left by going back. The node has missed
    * their revocations if it came from an archive, a copy or another target.
    */
-  private Collection<Backup> abandoned() throws IOException {
+  Collection<Backup> abandoned() throws IOException {
     Map<String, Backup> byFeed = new LinkedHashMap<>();
     for (int number : repository.names().keySet()) {
       if (newest().abandoned().contains(number)) {
@@ -129,12 +131,12 @@ final class LaterBackups {
         }
       }
     }
-    byFeed.values().remove(restored);
     return byFeed.values();
   }
 
   /** Returns false if the backup cannot be read. */
   private boolean apply(
+      RestoredStore store,
       Backup backup,
       @Nullable Bytes key,
       Path parent,
@@ -145,6 +147,11 @@ final class LaterBackups {
       if (other != null) {
         other.owner().ifPresent(owner -> owners.put(backup, owner));
         restriction.apply(other).forEach(report::addDifference);
+        for (String name : store.lessProtectedThan(other)) {
+          report.addWarning(
+              "backup %d protects the collection %s by a policy that the restored collection lacks, so more callers can read it. Protect it again before you open the node to clients"
+                  .formatted(backup.number(), name));
+        }
       }
       return other != null;
     } finally {

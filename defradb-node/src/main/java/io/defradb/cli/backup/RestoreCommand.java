@@ -110,6 +110,13 @@ final class RestoreCommand {
     var later = new LaterBackups(call, repository, backup, report);
     var config = new RestoredConfig(settings, manifest.settings(), later.newest().settings());
     config.requireAsClosed();
+    for (Backup other : later.abandoned()) {
+      for (String setting : config.moreOpenThan(other.manifest().settings())) {
+        report.addWarning(
+            "backup %d, whose changes the node has lost, is more closed: %s. Correct config.yaml unless you have changed that since"
+                .formatted(other.number(), setting));
+      }
+    }
     if (point instanceof RestorePoint.Seq
         && !call.isGiven("backup")
         && !later.newest().abandoned().isEmpty()) {

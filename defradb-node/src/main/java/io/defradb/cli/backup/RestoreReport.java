@@ -16,7 +16,7 @@ final class RestoreReport {
   private static final int SHOWN_MAX = 20;
 
   private final Set<String> differences = new LinkedHashSet<>();
-  private final List<String> warnings = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
   private final List<String> steps = new ArrayList<>();
 
   void addDifference(String text) {

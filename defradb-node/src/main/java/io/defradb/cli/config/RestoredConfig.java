@@ -72,6 +72,24 @@ public final class RestoredConfig {
     }
   }
 
+  /** Describes the settings in which another backup is more closed, or accepts other logins. */
+  public List<String> moreOpenThan(String otherSettings) {
+    Map<String, Object> other = ConfigFile.readText(otherSettings);
+    List<String> found = new ArrayList<>();
+    for (Setting setting : SecuritySettings.ALL) {
+      String own = SecuritySettings.text(saved, setting);
+      String others = SecuritySettings.text(other, setting);
+      if (setting != Setting.NODE_ACP
+          && !isSame(setting, own, others)
+          && (SecuritySettings.AUTHORITIES.contains(setting)
+              ? !own.isEmpty()
+              : SecuritySettings.isWeaker(saved, other, setting))) {
+        found.add("%s is \"%s\" there, and \"%s\" here".formatted(setting.key(), others, own));
+      }
+    }
+    return found;
+  }
+
   private boolean isSame(Setting setting, String own, String original) {
     return own.equals(original)
         || switch (setting) {

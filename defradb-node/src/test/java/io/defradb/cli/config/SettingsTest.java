@@ -391,4 +391,14 @@ class SettingsTest {
     assertThatThrownBy(this::settings)
         .hasMessage("a line ends with CR instead of LF after the value for DEFRA_API_TLS of .env");
   }
+
+  @Test
+  void givenAnotherBackupWithoutTheProvider_thenOnlyItsMoreClosedSettingsAreNamed() {
+    String newest = "{api.oidc.issuer: old, api.require-auth: true}";
+
+    assertThat(new RestoredConfig(settings(), newest, newest).moreOpenThan("api.audit.level: read"))
+        .containsExactly(
+            "api.audit.level is \"read\" there, and \"admin\" here",
+            "api.oidc.issuer is \"\" there, and \"old\" here");
+  }
 }

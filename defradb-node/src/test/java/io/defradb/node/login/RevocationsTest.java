@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -348,5 +349,30 @@ class RevocationsTest {
           .extracting(line -> line.get("method").asText() + " " + line.get("path").asText())
           .containsExactly("DELETE /api/v0/acp/node/relationship", end + " /api/v0/tx/" + id);
     }
+  }
+
+  @Test
+  void givenAnAdministratorWhoHasReceivedTheKeys_whenRevoked_thenAWarningSaysSo() throws Exception {
+    String admin = "{'Relation':'admin','TargetActor':'" + BOB + "'}";
+    node.ok("POST", "/acp/node/relationship", admin);
+    assertThat(node.send(bob, "POST", "/backup/create", "{'keys':true}").statusCode())
+        .isEqualTo(200);
+
+    assertThat(node.ok("DELETE", "/acp/node/relationship", admin).path("warning").asText())
+        .contains("can act as the node");
+  }
+
+  @Test
+  void givenALongList_thenOnlyTheAuditLineOfAFailedRequestIsCut() throws Exception {
+    String names = String.join(",", IntStream.range(0, 400).mapToObj(n -> "C" + n).toList());
+    String role = "{'read':['" + names.replace(",", "','") + "']}";
+
+    node.ok("PUT", "/roles/wide", role);
+    node.send(bob, "PUT", "/roles/wide", role);
+
+    assertThat(node.audit())
+        .filteredOn(line -> line.path("path").asText().endsWith("/wide"))
+        .extracting(line -> line.at("/details/read").asText())
+        .containsExactly(names, names.substring(0, 1024) + "...");
   }
 }

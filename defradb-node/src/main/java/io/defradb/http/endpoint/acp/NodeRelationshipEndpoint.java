@@ -9,6 +9,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.http.login.KeyRecipients;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 
@@ -64,6 +65,10 @@ record NodeRelationshipEndpoint(Method method, boolean isWarning) implements End
               json.name("warning")
                   .string(
                       "the actor still has these rights as the owner, as an administrator, or by a relationship of *");
+            } else if (isWarning && relation.equals("admin")) {
+              new KeyRecipients(transaction.local())
+                  .warning(actor)
+                  .ifPresent(text -> json.name("warning").string(text));
             }
           }
           return Response.json(json.endObject());

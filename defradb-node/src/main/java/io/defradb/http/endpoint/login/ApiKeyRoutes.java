@@ -15,6 +15,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.login.ApiKey;
 import io.defradb.http.login.Holdings;
+import io.defradb.http.login.KeyRecipients;
 import io.defradb.http.login.Logins;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
@@ -151,6 +152,9 @@ record ApiKeyRoutes(Logins logins, InstantSource clock, SecureRandom random) {
           .endObject();
     }
     writeIfAny(json, "ended", holdings.endOnNode(key.principal()));
+    new KeyRecipients(holdings.transaction().local())
+        .warning(key.principal())
+        .ifPresent(text -> json.name("warning").string(text));
     return json.endObject();
   }
 

@@ -13,6 +13,7 @@ import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.login.Holdings;
+import io.defradb.http.login.KeyRecipients;
 import io.defradb.http.login.Logins;
 import io.defradb.json.JsonShape;
 import java.security.SecureRandom;
@@ -61,13 +62,12 @@ public final class LoginEndpoints {
     String former = Objects.requireNonNull(node.owner());
     node.replaceOwner(call.principal(), owner);
     holdings.endOnNode(former);
-    return new JsonWriter()
-        .beginObject()
-        .name("owner")
-        .string(owner)
-        .name("formerOwner")
-        .string(former)
-        .endObject();
+    JsonWriter json = new JsonWriter().beginObject();
+    json.name("owner").string(owner).name("formerOwner").string(former);
+    new KeyRecipients(holdings.transaction().local())
+        .warning(former)
+        .ifPresent(text -> json.name("warning").string(text));
+    return json.endObject();
   }
 
   private static JsonWriter actors(Holdings holdings) {
