@@ -102,6 +102,9 @@ final class CollectionWatch implements AutoCloseable {
             "The collection {} was dropped while the connector was stopped. Its documents stay in the topic until the connector runs with snapshot.mode=initial",
             name);
       } else {
+        LOG.warn(
+            "The collection {} was dropped while the connector was stopped. If the offsets were reset meanwhile, its documents stay in the topic: drop its tables",
+            name);
         noteMissing(name, System.nanoTime());
       }
     }
