@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.PluginMetrics;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -97,15 +98,17 @@ public final class SinkWorker implements SinkTaskContext {
     for (SinkRecord record :
         topic.recordsFrom(partition.partition(), next).stream().limit(count).toList()) {
       delivery.add(record);
-      delivered.put(partition + "@" + record.kafkaOffset() + Broker.docId(record), record);
+      if (record.value() instanceof Struct event && event.get("after") != null) {
+        delivered.put(partition + "@" + record.kafkaOffset() + Broker.docId(record), record);
+      }
       next = record.kafkaOffset() + 1;
     }
     return next;
   }
 
   /**
-   * Returns the last record of a document that was delivered at an offset of a partition such as
-   * {@code a-0}.
+   * Returns the last record with values of a document that was delivered at an offset of a
+   * partition such as {@code a-0}. A topic that was created again can have a delete there.
    */
   public Optional<SinkRecord> delivered(String partition, long offset, String docId) {
     return Optional.ofNullable(delivered.get(partition + "@" + offset + docId));
