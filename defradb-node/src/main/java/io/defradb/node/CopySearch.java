@@ -36,13 +36,14 @@ final class CopySearch {
   private static final Pattern SPREADSHEET = Pattern.compile("(?i).*\\.(xls.?|ods)");
   private static final Pattern OPAQUE_NAME =
       Pattern.compile(
-          "(?i).*\\.(tar(\\.\\w+)?|tgz|zip|7z|rar|bz2|xz|zst|lz4|cpio|gpg|pgp|age|enc|hprof|parquet|avro)");
+          "(?i).*\\.(tar(\\.\\w+)?|tgz|zip|7z|rar|bz2|xz|zst|lz4|cpio|gpg|pgp|age|enc|hprof|parquet|avro|bson|dump|sqlite3?|duckdb)");
 
   /** Matches the first bytes of the formats in {@link #OPAQUE_NAME} that have a signature. */
   private static final Pattern OPAQUE_HEAD =
       Pattern.compile(
           "7z\\xbc\\xaf|Rar!\\x1a|BZh\\d1AY|\\xfd7zXZ|\\x28\\xb5\\x2f\\xfd|\\x04\\x22\\x4d\\x18|07070[127]"
-              + "|-----BEGIN (PGP MESSAGE|AGE)|age-encryption|Salted__|JAVA PROFILE|PAR1|Obj\\x01");
+              + "|-----BEGIN (PGP MESSAGE|AGE)|age-encryption|Salted__|JAVA PROFILE|PAR1|Obj\\x01"
+              + "|PGDMP|SQLite format 3|(?s:.{8}DUCK\\x40)");
 
   private static final int HEAD_BYTES = 512;
   private static final int NESTING_MAX = 6;

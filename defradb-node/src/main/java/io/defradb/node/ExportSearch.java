@@ -37,6 +37,9 @@ final class ExportSearch {
   private static final Pattern WITH_DOC_IDS =
       Pattern.compile("\"_docID\": *\"bae-|\\A[^\\n{]*\\b_docID\\b|(?s:\\A.{1,4}eroots)");
 
+  private static final Pattern SQL_ROWS =
+      Pattern.compile("(?im)^(INSERT\\s+INTO\\s|COPY\\s[^\\n]{1,4000}\\sFROM\\s+stdin)");
+
   private static final int PIECE_BYTES = 1 << 16;
   private static final int DOC_ID_CHARACTERS = 40;
 
@@ -69,6 +72,7 @@ final class ExportSearch {
     }
     boolean isTable =
         TABLE.matcher(name).matches()
+            || SQL_ROWS.matcher(head).find()
             || areFields(List.of(head.lines().findFirst().orElse("").split("[,;|\\t]")));
     return !hasDocIds && (isTable || hasJsonRow(head)) ? Finding.ROWS : null;
   }

@@ -130,7 +130,14 @@ class FolderCopiesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"old.tar.xz,x", "users.xlsx,x", "old,Salted__", "old.bak,BZh91AY&SY"})
+  @CsvSource({
+    "old.tar.xz,x",
+    "users.xlsx,x",
+    "old,Salted__",
+    "old.bak,BZh91AY&SY",
+    "app.db,SQLite format 3",
+    "shop,PGDMP"
+  })
   void givenAFormatThatIsNotSearched_thenItCountsWhateverItsTime(String name, String head)
       throws IOException {
     Path file = write(name, (head + " ".repeat(100)).getBytes(UTF_8));
@@ -147,6 +154,8 @@ class FolderCopiesTest {
         "users.csv|UTF-8|Ann,10115",
         "users.txt|UTF-16|Name;Zip Code~Ann;10115~Bob;10117",
         "users.jsonl|UTF-8|{'name':'Ann'}",
+        "shop.sql|UTF-8|-- dump~INSERT INTO people VALUES ('Ann', 10115);",
+        "shop|UTF-8|SET a = 0;~COPY public.people (n, z) FROM stdin;~Ann 10115",
         "result|UTF-8|{'data':{'User':[{'name':'Ann','zipCode':'10115'}]}}"
       })
   void givenAnExportWithoutDocIds_thenItCounts(String name, String charset, String text)

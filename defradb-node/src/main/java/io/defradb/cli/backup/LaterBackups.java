@@ -4,6 +4,7 @@ import io.defradb.backup.BackupManifest;
 import io.defradb.backup.BackupRepository;
 import io.defradb.backup.BackupRepository.Backup;
 import io.defradb.cli.command.Call;
+import io.defradb.cli.config.RestoredConfig;
 import io.defradb.cli.config.Settings;
 import io.defradb.cli.start.StartCommand;
 import io.defradb.error.DefraException;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * erasures and settings.
  */
 final class LaterBackups {
+  /** The flag that accepts collections without their later policies. */
+  static final String ALLOW_UNPROTECTED = "allow-unprotected";
+
   private final Call call;
   private final BackupRepository repository;
   private final Backup restored;
@@ -60,6 +65,35 @@ final class LaterBackups {
   /** Returns the manifest of the newest backup, which may be the restored backup. */
   BackupManifest newest() {
     return (newestFirst.isEmpty() ? restored : newestFirst.get(0)).manifest();
+  }
+
+  /** Applies the settings that were closed in the backups whose changes the node has lost. */
+  void restrict(RestoredConfig config) throws IOException {
+    for (Backup other : abandoned()) {
+      String settings = other.manifest().settings();
+      commonWith(other)
+          .map(common -> config.adoptClosed(common.manifest().settings(), settings))
+          .orElse(List.of())
+          .forEach(
+              key -> report.addDifference("adopted from backup " + other.number() + ": " + key));
+      for (String setting : config.moreOpenThan(settings)) {
+        report.addWarning(
+            "backup %d, whose changes the node has lost, is more closed: %s. Correct config.yaml unless you have changed that since"
+                .formatted(other.number(), setting));
+      }
+    }
+  }
+
+  /** Returns the last backup that both the newest backup and an abandoned backup continue. */
+  private Optional<Backup> commonWith(Backup abandoned) throws IOException {
+    return repository.all(damage -> {}).stream()
+        .filter(
+            backup ->
+                backup.number() < abandoned.number()
+                    && backup.manifest().isOfSameStore(newest())
+                    && !newest().abandoned().contains(backup.number())
+                    && !abandoned.manifest().abandoned().contains(backup.number()))
+        .reduce((older, newer) -> newer);
   }
 
   /**
@@ -118,7 +152,7 @@ final class LaterBackups {
    * Returns the last backup of each feed that the node has left by going back. The node has missed
    * their revocations if it came from an archive, a copy or another target.
    */
-  Collection<Backup> abandoned() throws IOException {
+  private Collection<Backup> abandoned() throws IOException {
     Map<String, Backup> byFeed = new LinkedHashMap<>();
     for (int number : repository.names().keySet()) {
       if (newest().abandoned().contains(number)) {
@@ -147,16 +181,25 @@ final class LaterBackups {
       if (other != null) {
         other.owner().ifPresent(owner -> owners.put(backup, owner));
         restriction.apply(other).forEach(report::addDifference);
-        for (String name : store.lessProtectedThan(other)) {
-          report.addWarning(
-              "backup %d protects the collection %s by a policy that the restored collection lacks, so more callers can read it. Protect it again before you open the node to clients"
-                  .formatted(backup.number(), name));
-        }
+        store.lessProtectedThan(other).forEach(name -> noteUnprotected(name, backup));
       }
       return other != null;
     } finally {
       FileTrees.delete(folder);
     }
+  }
+
+  /** Throws unless the original node has also lost the policy, or the user accepts its loss. */
+  private void noteUnprotected(String collection, Backup backup) {
+    String text =
+        "backup %d protects the collection %s by a policy that the restored collection lacks, so more callers can read it"
+            .formatted(backup.number(), collection);
+    if (!call.isOn(ALLOW_UNPROTECTED) && !newest().abandoned().contains(backup.number())) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          text + ". To restore it on a node that no client can reach, add --" + ALLOW_UNPROTECTED);
+    }
+    report.addWarning(text + ". Protect it again before you open the node to clients");
   }
 
   /** Returns whether the store's key was rotated between the restored backup and the newest. */

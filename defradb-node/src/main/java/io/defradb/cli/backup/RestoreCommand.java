@@ -64,6 +64,9 @@ final class RestoreCommand {
             Flag.text("as-of", "Undo the changes after a sequence number or a time (RFC 3339)"),
             BackupGroup.NUMBER,
             Flag.on("inexact", "With --as-of, keep the later changes that cannot be undone"),
+            Flag.on(
+                LaterBackups.ALLOW_UNPROTECTED,
+                "Restore collections that lack a policy which they have in the newest backup"),
             Flag.on("no-verify", "Do not check the documents of the restored store"),
             Flag.text(
                 "temp-dir",
@@ -109,14 +112,8 @@ final class RestoreCommand {
     requireKeys(keys);
     var later = new LaterBackups(call, repository, backup, report);
     var config = new RestoredConfig(settings, manifest.settings(), later.newest().settings());
+    later.restrict(config);
     config.requireAsClosed();
-    for (Backup other : later.abandoned()) {
-      for (String setting : config.moreOpenThan(other.manifest().settings())) {
-        report.addWarning(
-            "backup %d, whose changes the node has lost, is more closed: %s. Correct config.yaml unless you have changed that since"
-                .formatted(other.number(), setting));
-      }
-    }
     if (point instanceof RestorePoint.Seq
         && !call.isGiven("backup")
         && !later.newest().abandoned().isEmpty()) {

@@ -78,11 +78,23 @@ final class ConfigFile {
           "",
           map,
           (key, value) -> {
-            if (!value.equals(last.get(key))) {
+            if (value != null && !value.equals(last.get(key))) {
               keys.add(key);
             }
           });
     }
+    return keys;
+  }
+
+  /** Returns the keys that a file names without giving them a value. */
+  static Set<String> emptyKeys(Path file) {
+    String text = content(file);
+    Map<String, Object> values = readText(text);
+    Set<String> keys = new HashSet<>();
+    if (parse(text) instanceof MappingNode map) {
+      flatten("", map, (key, any) -> keys.add(key));
+    }
+    keys.removeIf(key -> !values.getOrDefault(key, "").equals(""));
     return keys;
   }
 
@@ -109,7 +121,10 @@ final class ConfigFile {
     try {
       Node root = parse(text);
       if (root instanceof MappingNode map) {
-        flatten("", map, values::put);
+        flatten(
+            "",
+            map,
+            (key, value) -> values.compute(key, (any, former) -> value == null ? former : value));
       } else if (root != null && !root.getTag().equals(Tag.NULL)) {
         throw new CommandException("While parsing config: yaml: the file holds no settings");
       }
@@ -184,7 +199,8 @@ final class ConfigFile {
     return "\"" + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + "\"";
   }
 
-  private static void flatten(String prefix, MappingNode map, BiConsumer<String, Object> values) {
+  private static void flatten(
+      String prefix, MappingNode map, BiConsumer<String, @Nullable Object> values) {
     for (NodeTuple entry : map.getValue()) {
       String key = prefix + text(entry.getKeyNode()).toLowerCase(Locale.ROOT);
       Node value = entry.getValueNode();
@@ -193,8 +209,8 @@ final class ConfigFile {
         flatten(isMerge ? prefix : key + ".", inner, values);
       } else if (value instanceof SequenceNode items) {
         values.accept(key, items.getValue().stream().map(ConfigFile::text).toList());
-      } else if (!value.getTag().equals(Tag.NULL) && !key.isEmpty()) {
-        values.accept(key, text(value));
+      } else if (!key.isEmpty()) {
+        values.accept(key, value.getTag().equals(Tag.NULL) ? null : text(value));
       }
     }
   }

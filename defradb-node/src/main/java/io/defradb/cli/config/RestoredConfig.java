@@ -75,19 +75,49 @@ public final class RestoredConfig {
   /** Describes the settings in which another backup is more closed, or accepts other logins. */
   public List<String> moreOpenThan(String otherSettings) {
     Map<String, Object> other = ConfigFile.readText(otherSettings);
-    List<String> found = new ArrayList<>();
-    for (Setting setting : SecuritySettings.ALL) {
-      String own = SecuritySettings.text(saved, setting);
-      String others = SecuritySettings.text(other, setting);
-      if (setting != Setting.NODE_ACP
-          && !isSame(setting, own, others)
-          && (SecuritySettings.AUTHORITIES.contains(setting)
-              ? !own.isEmpty()
-              : SecuritySettings.isWeaker(saved, other, setting))) {
-        found.add("%s is \"%s\" there, and \"%s\" here".formatted(setting.key(), others, own));
-      }
-    }
-    return found;
+    return SecuritySettings.ALL.stream()
+        .filter(setting -> isMoreOpen(setting, other))
+        .map(
+            setting ->
+                "%s is \"%s\" there, and \"%s\" here"
+                    .formatted(
+                        setting.key(),
+                        SecuritySettings.text(other, setting),
+                        SecuritySettings.text(saved, setting)))
+        .toList();
+  }
+
+  /**
+   * Takes over the settings that only another copy of the store has closed since a backup that both
+   * copies continue, and returns their keys.
+   */
+  public List<String> adoptClosed(String commonSettings, String otherSettings) {
+    Map<String, Object> common = ConfigFile.readText(commonSettings);
+    Map<String, Object> other = ConfigFile.readText(otherSettings);
+    List<Setting> closed =
+        SecuritySettings.ALL.stream()
+            .filter(setting -> isMoreOpen(setting, other))
+            .map(SecuritySettings::groupOf)
+            .filter(group -> group.stream().allMatch(setting -> hasValueOf(setting, common)))
+            .flatMap(List::stream)
+            .distinct()
+            .filter(setting -> !hasValueOf(setting, other))
+            .toList();
+    closed.forEach(setting -> saved.compute(setting.key(), (key, any) -> other.get(key)));
+    return closed.stream().map(Setting::key).toList();
+  }
+
+  private boolean isMoreOpen(Setting setting, Map<String, Object> other) {
+    return setting != Setting.NODE_ACP
+        && !hasValueOf(setting, other)
+        && (SecuritySettings.AUTHORITIES.contains(setting)
+            ? !SecuritySettings.isDefault(saved, setting)
+            : SecuritySettings.isWeaker(saved, other, setting));
+  }
+
+  private boolean hasValueOf(Setting setting, Map<String, Object> other) {
+    return isSame(
+        setting, SecuritySettings.text(saved, setting), SecuritySettings.text(other, setting));
   }
 
   private boolean isSame(Setting setting, String own, String original) {

@@ -67,6 +67,14 @@ final class SecuritySettings {
   static final List<Setting> AUTHORITIES =
       List.of(Setting.TLS_CLIENT_CA, Setting.OIDC_ISSUER, Setting.OIDC_AUDIENCE);
 
+  private static final List<Setting> PROVIDER =
+      List.of(
+          Setting.OIDC_ISSUER,
+          Setting.OIDC_AUDIENCE,
+          Setting.OIDC_USER_CLAIM,
+          Setting.OIDC_ROLES_CLAIM,
+          Setting.OIDC_CA_FILE);
+
   /** The scopes of node access control, the most open first. */
   private static final List<String> SCOPES = List.of("access", "node", "metrics");
 
@@ -74,6 +82,14 @@ final class SecuritySettings {
 
   private static List<Setting> with(List<Setting> first, Setting... others) {
     return Stream.concat(first.stream(), Stream.of(others)).toList();
+  }
+
+  /** Returns the settings that are valid only together with a setting, and that setting. */
+  static List<Setting> groupOf(Setting setting) {
+    return Stream.of(CERTIFICATE, PROVIDER)
+        .filter(group -> group.contains(setting))
+        .findFirst()
+        .orElse(List.of(setting));
   }
 
   /**

@@ -381,6 +381,13 @@ public final class Settings {
             key ->
                 mistakes.add(
                     "config.yaml has several values for " + key + ", and only the last counts"));
+    Set<String> empty = ConfigFile.emptyKeys(configFile());
+    SecuritySettings.ALL.stream()
+        .filter(it -> it.initial().equals(false) && empty.contains(it.key()) && !isOn(it))
+        .forEach(
+            it ->
+                mistakes.add(
+                    "config.yaml has no value for " + it.key() + ", which counts as false"));
     return mistakes;
   }
 

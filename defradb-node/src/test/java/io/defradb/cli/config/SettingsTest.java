@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Console;
 import io.defradb.crypto.KeyType;
+import io.defradb.file.PrivateFiles;
 import io.defradb.identity.Identity;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,10 +18,12 @@ import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Precedence: flag, environment, file, default. */
 class SettingsTest {
@@ -400,5 +403,33 @@ class SettingsTest {
         .containsExactly(
             "api.audit.level is \"read\" there, and \"admin\" here",
             "api.oidc.issuer is \"\" there, and \"old\" here");
+  }
+
+  @Test
+  void givenSettingsThatOnlyAnotherCopyHasClosed_thenTheRestoredFileHasThem() throws Exception {
+    String common = "{api.oidc.issuer: old, api.oidc.audience: db, api.token-lifetime: 2h}";
+    String newest = "{api.oidc.issuer: old, api.oidc.audience: db, api.token-lifetime: 3h}";
+    var config = new RestoredConfig(settings(), newest, newest);
+
+    config.adoptClosed(common, "{api.audit.level: read, api.token-lifetime: 1h}");
+    config.write(true, true);
+
+    assertThat(
+            Stream.of(
+                    Setting.AUDIT_LEVEL,
+                    Setting.OIDC_ISSUER,
+                    Setting.OIDC_AUDIENCE,
+                    Setting.TOKEN_LIFETIME)
+                .map(settings()::text))
+        .containsExactly("read", "", "", "3h");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"api: {require-auth: }", "api.require-auth: ''", "api.require-auth: ~"})
+  void givenASwitchForSecurityWithoutAValue_thenItIsAMistake(String text) throws Exception {
+    PrivateFiles.write(settings().configFile(), text);
+
+    assertThat(settings().securityMistakes())
+        .containsExactly("config.yaml has no value for api.require-auth, which counts as false");
   }
 }

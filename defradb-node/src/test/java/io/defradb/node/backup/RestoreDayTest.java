@@ -326,19 +326,15 @@ class RestoreDayTest {
       throws Exception {
     node.ok("POST", "/schema", "type Reading { n: Int }");
     node.ok("PUT", "/retention/Reading", "{'evictAfter':'1h','dropUnconfirmed':true}");
-    node.ok("POST", "/schema", "type Dropped { m: Int } type Wage { pay: Int }");
+    node.ok("POST", "/schema", "type Dropped { m: Int }");
     node.ok("PUT", "/retention/Dropped", "{'evictAfter':'1h','dropUnconfirmed':true}");
     node.backUp();
     node.ok("DELETE", "/retention/Reading", "");
     node.cli.run("client collection drop --force --name Dropped").ok();
-    node.cli.run("client collection drop --force --name Wage").ok();
-    node.ok("POST", "/schema", "type Wage " + node.addPolicy() + " { pay: Int }");
     node.backUp();
 
     assertThat(node.cli.run(RESTORE + " --backup 1").ok().err())
-        .contains("the retention policy of Reading", "the retention policy of Dropped")
-        .contains("protects the collection Wage")
-        .doesNotContain("collection Book");
+        .contains("the retention policy of Reading", "the retention policy of Dropped");
 
     switchToRestored();
     assertThat(node.ok("GET", "/retention", "").toString()).doesNotContain("evictAfter");
@@ -479,5 +475,22 @@ class RestoreDayTest {
 
     assertThat(titles(bob)).isEmpty();
     assertThat(titles(node.addKey("ann"))).containsExactly("diary");
+  }
+
+  @Test
+  void givenALaterPolicy_whenAnOlderBackupIsRestored_thenItIsRejectedUnlessAllowed()
+      throws Exception {
+    node.ok("POST", "/schema", "type Wage { pay: Int }");
+    node.backUp();
+    node.cli.run("client collection drop --force --name Wage").ok();
+    node.ok("POST", "/schema", "type Wage " + node.addPolicy() + " { pay: Int }");
+    node.backUp();
+
+    assertThat(node.cli.run(RESTORE + " --backup 1").error())
+        .contains("protects the collection Wage", "--allow-unprotected");
+    assertThat(folder.resolve("new/data/CURRENT")).doesNotExist();
+    assertThat(node.cli.run(RESTORE + " --backup 1 --allow-unprotected").ok().err())
+        .contains("protects the collection Wage")
+        .doesNotContain("collection Book");
   }
 }

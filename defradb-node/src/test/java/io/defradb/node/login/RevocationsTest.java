@@ -318,12 +318,15 @@ class RevocationsTest {
     String admin = "{'Relation':'admin','TargetActor':'" + BOB + "'}";
     node.relate("POST", "Book", book, "reader", BOB);
     node.ok("POST", "/acp/node/relationship", admin);
+    String peer = "/erasure/peers/12D3KooWNXm3dmrwCYSxGoRUyZstaKYiHPdt8uZH5vgVaEJyzU8B";
+    node.ok("PUT", peer, "");
 
     for (Callable<?> revocation :
         List.<Callable<?>>of(
             () -> node.relate("DELETE", "Book", book, "reader", BOB),
             () -> node.relate("POST", "Book", book, "banned", BOB),
             () -> node.ok("DELETE", "/acp/node/relationship", admin),
+            () -> node.ok("DELETE", peer, ""),
             () -> node.cli.run("client api-key revoke " + bob).ok())) {
       long acknowledged = marks().getLong(0);
       revocation.call();

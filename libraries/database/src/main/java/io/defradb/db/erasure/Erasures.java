@@ -229,6 +229,7 @@ public final class Erasures {
           new PeerRecords(transaction.local()).forget(peerId, transaction.log().newestSeq());
           return true;
         });
+    database.sync(); // a power failure must not bring the trust back
     peers.forgotten(peerId);
     LOG.atInfo().addKeyValue("Peer", peerId).log("Erasures no longer wait for a peer");
   }

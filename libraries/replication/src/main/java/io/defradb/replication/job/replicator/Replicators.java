@@ -180,6 +180,9 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
       }
       run(target.id(), state);
     }
+    if (Boolean.FALSE.equals(trusted) || !filters.isEmpty()) {
+      database.sync(); // these changes can end a right
+    }
   }
 
   /** Returns the filters by collection ID, and refuses those that cannot be used. */
@@ -229,6 +232,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
                       Set.copyOf(docIds)::contains);
             });
     use(peer, left);
+    database.sync(); // a power failure must not bring the replicator back
   }
 
   /** Removes deleted collections from every replicator. */
