@@ -204,11 +204,15 @@ final class LaterBackups {
 
   /** Returns whether the store's key was rotated between the restored backup and the newest. */
   boolean isKeyRotated() {
-    return !hasSameKey(newest());
+    return !hasSameKey(newest(), Keyring.ENCRYPTION_KEY);
   }
 
-  private boolean hasSameKey(BackupManifest other) {
-    String name = Keyring.ENCRYPTION_KEY;
+  /** Returns whether peers know the node of the newest backup under another ID. */
+  boolean isOfOtherPeer() {
+    return !hasSameKey(newest(), Keyring.PEER_KEY);
+  }
+
+  private boolean hasSameKey(BackupManifest other, String name) {
     return Objects.equals(
         other.keys().fingerprints().get(name), restored.manifest().keys().fingerprints().get(name));
   }
@@ -219,7 +223,7 @@ final class LaterBackups {
     BackupManifest manifest = backup.manifest();
     try {
       Bytes ownKey =
-          hasSameKey(manifest)
+          hasSameKey(manifest, Keyring.ENCRYPTION_KEY)
               ? key
               : new LocalKeys(Settings.of(call), repository, manifest).encryption();
       repository.extract(

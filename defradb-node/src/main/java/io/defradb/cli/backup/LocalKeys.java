@@ -27,11 +27,15 @@ final class LocalKeys {
   private final BackupManifest manifest;
   private final SortedMap<String, Bytes> included;
 
+  /** The fingerprints of the keys that the restored node needs. */
+  private final SortedMap<String, String> needed;
+
   /** Opens the included keys, if there is a passphrase. */
   LocalKeys(Settings settings, BackupRepository repository, BackupManifest manifest)
       throws IOException {
     this.settings = settings;
     this.manifest = manifest;
+    this.needed = new TreeMap<>(manifest.keys().fingerprints());
     Secret passphrase = settings.backupPassphrase();
     if (!passphrase.isGiven()) {
       this.included = new TreeMap<>();
@@ -120,7 +124,28 @@ final class LocalKeys {
   }
 
   private boolean isRight(String name, Bytes key) {
-    return BackupKeys.fingerprint(key).equals(manifest.keys().fingerprints().get(name));
+    return BackupKeys.fingerprint(key).equals(needed.get(name));
+  }
+
+  /**
+   * Uses the identity of a newer backup instead of an identity that the node has replaced, because
+   * that identity may have leaked. Returns whether the identities differ.
+   */
+  boolean adoptIdentity(BackupRepository repository, BackupKeys newer) throws IOException {
+    String name = Keyring.NODE_IDENTITY_KEY;
+    String fingerprint = newer.fingerprints().get(name);
+    if (fingerprint == null || fingerprint.equals(needed.getOrDefault(name, fingerprint))) {
+      return false;
+    }
+    if (stored(settings, name).filter(key -> isRight(name, key)).isPresent()) {
+      throw new CommandException(
+          "the keyring has a " + name + " that the node has replaced: move it away");
+    }
+    needed.put(name, fingerprint);
+    Secret passphrase = settings.backupPassphrase();
+    Bytes key = passphrase.isGiven() ? borrow(repository, newer, passphrase).get(name) : null;
+    included.compute(name, (any, former) -> key);
+    return true;
   }
 
   /** Leaves the node's peer key and identity in the backup. Throws if the keyring has them. */
@@ -160,7 +185,7 @@ final class LocalKeys {
    * Returns the names of the node's other keys that neither the backup nor the keyring provides.
    */
   List<String> missing() {
-    return manifest.keys().fingerprints().keySet().stream()
+    return needed.keySet().stream()
         .filter(name -> !included.containsKey(name) && !name.equals(Keyring.ENCRYPTION_KEY))
         .filter(name -> stored(settings, name).filter(key -> isRight(name, key)).isEmpty())
         .toList();

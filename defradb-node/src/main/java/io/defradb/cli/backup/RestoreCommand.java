@@ -109,8 +109,16 @@ final class RestoreCommand {
     BackupManifest manifest = backup.manifest();
     var keys = new LocalKeys(settings, repository, manifest);
     Bytes key = keys.encryption();
-    requireKeys(keys);
     var later = new LaterBackups(call, repository, backup, report);
+    if (later.isOfOtherPeer()) {
+      report.addWarning(
+          "the newest backup has another peer key. The node gets the keys of backup %d, which may have been replaced for a reason"
+              .formatted(backup.number()));
+    } else if (keys.adoptIdentity(repository, later.newest().keys())) {
+      report.addDifference(
+          "the node's identity was replaced later, and is not restored. Grant the relationships of that identity again");
+    }
+    requireKeys(keys);
     var config = new RestoredConfig(settings, manifest.settings(), later.newest().settings());
     later.restrict(config);
     config.requireAsClosed();

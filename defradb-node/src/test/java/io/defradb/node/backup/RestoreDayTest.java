@@ -493,4 +493,25 @@ class RestoreDayTest {
         .contains("protects the collection Wage")
         .doesNotContain("collection Book");
   }
+
+  @Test
+  void givenAReplacedIdentity_whenAnOlderBackupIsRestored_thenTheFormerIdentityStaysOut()
+      throws Exception {
+    String export = "keyring export node-identity-key --rootdir ";
+    node.backUp();
+    byte[] former = node.cli.run(export + node.root).ok().out();
+    node.close();
+    Files.delete(node.root.resolve("keys/node-identity-key"));
+    node = new ClosedNode(node.root);
+    node.cli.run("backup create target").ok();
+    assertThat(node.cli.run(RESTORE + " --backup 1").error())
+        .contains("lacks the node's node-identity-key");
+    node.backUp();
+
+    assertThat(node.cli.run(RESTORE + " --backup 1").ok().err()).contains("identity was replaced");
+
+    assertThat(node.cli.run(export + "new").ok().out())
+        .isEqualTo(node.cli.run(export + node.root).ok().out())
+        .isNotEqualTo(former);
+  }
 }
