@@ -367,4 +367,35 @@ public class ObjectVersionsTest extends ObjectStoreTests {
             new NewBoard(
                 1, "a", "a", List.of(), lines, Map.of(NewState.PAUSED, 1, NewState.OPEN, 2)));
   }
+
+  enum LenientState {
+    OPEN,
+    OTHER;
+
+    @JsonCreator
+    static LenientState of(String name) {
+      return name.equals("OPEN") ? OPEN : OTHER;
+    }
+  }
+
+  @CollectionName("Task")
+  record LenientTask(@Id int id, LenientState state) {}
+
+  @Test
+  void givenAnUnknownConstantThatIsReadAsAFallback_thenAFilterForTheFallbackFindsIt() {
+    var newer = store.collection(NewTask.class);
+    newer.save(new NewTask(1, "", NewState.OPEN, null));
+    newer.save(new NewTask(2, "", NewState.PAUSED, null));
+    var asNull = new ObjectMapper().enable(DeserializationFeature.READ_UNKNOWN_ENUM_VALUES_AS_NULL);
+
+    assertThat(
+            store
+                .collection(LenientTask.class)
+                .where(eq(LenientTask::state, LenientState.OTHER))
+                .list())
+        .containsExactly(new LenientTask(2, LenientState.OTHER));
+    assertThat(store.collection(OldTask.class, asNull).where(eq(OldTask::state, null)).list())
+        .extracting(OldTask::id)
+        .containsExactly(2);
+  }
 }

@@ -43,8 +43,8 @@ public record AbsentValues(
             .map(BeanPropertyDefinition::getName)
             .collect(Collectors.toCollection(TreeSet::new));
     fields.forEach(field -> former.remove(field.name()));
-    Object empty =
-        former.isEmpty() ? readEmpty(type, mapper) : null; // a setter can fill any property
+    Object initialObject = readEmpty(type, mapper);
+    Object empty = former.isEmpty() ? initialObject : null; // a setter can fill any property
     Set<String> defaulted = new HashSet<>();
     Set<String> clearable = new HashSet<>();
     for (MappedField field : fields) {
@@ -69,7 +69,7 @@ public record AbsentValues(
     }
     former.addAll(aliases.keySet());
     return new AbsentValues(
-        defaulted, clearable, former, aliases, presetCounters(fields, readEmpty(type, mapper)));
+        defaulted, clearable, former, aliases, presetCounters(fields, initialObject));
   }
 
   private static Set<String> presetCounters(List<MappedField> fields, @Nullable Object empty) {

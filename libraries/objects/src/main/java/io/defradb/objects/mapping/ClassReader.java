@@ -116,7 +116,7 @@ final class ClassReader {
 
   private static MappedField checked(Class<?> type, MappedField field) {
     String name = field.name();
-    if (field.isId() && field.isReinterpreted()) {
+    if (field.isId() && field.hasRenamedConstants()) {
       Loggers.get("objects")
           .atWarn()
           .addKeyValue("Class", type.getName())

@@ -1,12 +1,15 @@
 package io.defradb.objects.mapping;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
@@ -42,6 +45,7 @@ public final class MappedField {
   private final FieldKind kind;
   private final JavaType type;
   private final boolean isCustomized;
+  private final boolean hasFallbackConstant;
 
   /** The property whose object has this property; {@code null} in the collection's own class. */
   private final @Nullable MappedField outer;
@@ -65,6 +69,7 @@ public final class MappedField {
             || property.isUnwrapping()
             || property.getTypeSerializer() != null
             || outer != null && (outer.isCustomized || outer.property.getType().isReferenceType());
+    this.hasFallbackConstant = readsUnknownConstant();
   }
 
   /** Returns this property for a field that is declared decimal. */
@@ -185,17 +190,47 @@ public final class MappedField {
    * in a nested object, or an enum constant that stands for others.
    */
   public boolean isReinterpreted() {
-    Class<?> values = type.isContainerType() ? elementClass() : valueClass();
-    return (values.isEnum()
-            && Stream.of(values.getFields())
-                .anyMatch(
-                    it ->
-                        it.isAnnotationPresent(JsonAlias.class)
-                            || it.isAnnotationPresent(JsonEnumDefaultValue.class)))
+    return hasRenamedConstants()
+        || hasFallbackConstant
         || (outer != null
             && (!outer.valueClass().isRecord()
                 || property.getAnnotation(JsonAlias.class) != null
                 || outer.isReinterpreted()));
+  }
+
+  /** Returns whether the values are constants of an enum that declares other names for them. */
+  boolean hasRenamedConstants() {
+    return singleClass().isEnum()
+        && Stream.of(singleClass().getFields())
+            .anyMatch(
+                it ->
+                    it.isAnnotationPresent(JsonAlias.class)
+                        || it.isAnnotationPresent(JsonEnumDefaultValue.class));
+  }
+
+  /** Returns whether Jackson can read an unknown name of an enum, by any of its means. */
+  private boolean readsUnknownConstant() {
+    if (!singleClass().isEnum()) {
+      return false;
+    }
+    JsonFormat format = property.getAnnotation(JsonFormat.class);
+    if ((format != null && format.with().length > 0)
+        || property.getAnnotation(JsonDeserialize.class) != null
+        || mapper.isEnabled(MapperFeature.ACCEPT_CASE_INSENSITIVE_ENUMS)
+        || Stream.of(singleClass().getDeclaredMethods())
+            .anyMatch(it -> it.isAnnotationPresent(JsonCreator.class))) {
+      return true;
+    }
+    try {
+      mapper.readValue("\"an unknown constant\"", singleClass());
+      return true;
+    } catch (IOException | IllegalArgumentException rejected) {
+      return false;
+    }
+  }
+
+  private Class<?> singleClass() {
+    return type.isContainerType() ? elementClass() : valueClass();
   }
 
   /** Returns the property of the collection's own class that contains this property, or is it. */
