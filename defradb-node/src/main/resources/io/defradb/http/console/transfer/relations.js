@@ -56,7 +56,6 @@ export async function checkLinks(rows, { fields, warnedFields }, signal) {
       .filter(([name, cell]) => name === column && cell && !isKey(field, cell))
       .map(([, cell]) => [cell.trim().toLowerCase(), place])));
     if (places.size) {
-      warnedFields.add(field);
       await readStored(field.target, signal, (docID) => places.delete(docID)).catch((error) => {
         if (error.status !== 403) {
           throw error;
@@ -64,6 +63,7 @@ export async function checkLinks(rows, { fields, warnedFields }, signal) {
       });
     }
     if (places.size) {
+      warnedFields.add(field);
       throw new Error(`${field.name} in ${[...places.values()][0]} names no document of ${field.target.name} that you can read (DocIDs: ${places.size}). `
         + 'An imported document can get another DocID. Nothing was stored. Import again to store these links anyway.');
     }

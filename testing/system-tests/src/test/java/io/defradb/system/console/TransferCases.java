@@ -222,6 +222,21 @@ interface TransferCases extends ConsoleCases {
   }
 
   @Test
+  default void givenALinkToNoDocument_whenImported_thenItIsStoredOnlyAtTheSecondAttempt()
+      throws Exception {
+    shop().node.addSchema("type Guide { name: String mentor: Guide @primary }");
+    String missing = "bae-00000000-0000-5000-8000-000000000000";
+    page().go("documents/Guide");
+    submit(Files.writeString(page().files.resolve("guides.csv"), "name,mentor_id\nbo," + missing));
+    page().expect("dialog .problem", "mentor_id in line 2 names no document of Guide");
+    assertThat(Shop.query(shop().node, "{Guide{name}}").get("Guide")).isEmpty();
+
+    page().confirm();
+
+    page().expect("#notice", "1 stored");
+  }
+
+  @Test
   default void givenAJsonArrayWithErrors_whenImported_thenTheirLinesAreNamed() throws Exception {
     shop().node.addSchema("type Remark { text: String }");
     page().go("documents/Remark");
