@@ -196,10 +196,11 @@ public final class HttpCall {
   }
 
   /**
-   * Makes the commit of a transaction wait for the disk. Call it for a change that can end a right,
-   * which a power failure must not bring back.
+   * Makes the commit of a transaction wait for the disk, and use the reserve of a full disk. Call
+   * it for a change that can end a right, which a power failure must not bring back.
    */
   public void syncAtCommit(Transaction transaction) {
+    transaction.markUrgent();
     transaction.afterCommit(transactions::sync);
   }
 

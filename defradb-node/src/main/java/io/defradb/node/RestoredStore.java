@@ -30,6 +30,7 @@ import io.defradb.graphql.execution.JsonFilters;
 import io.defradb.http.login.RestoredLogins;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.job.replicator.RestoredReplicators;
+import io.defradb.replication.protocol.topic.RestoredSubscriptions;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.rocksdb.StoreFolder;
@@ -196,6 +197,10 @@ public final class RestoredStore implements AutoCloseable {
                             + name
                             + ". Set it again if it is needed"));
         RestoredReplicators.restrict(database(), later).forEach(it -> ended.add("removed: " + it));
+        int subscriptions = RestoredSubscriptions.restrict(database(), later);
+        if (subscriptions > 0) {
+          ended.add("removed: subscriptions to collections and documents (" + subscriptions + ")");
+        }
       } else if (fleet.adopt(new FleetStore(newer.database()))) {
         ended.add("adopted: the fleet's later members, revocations, hubs, labels and description");
       }

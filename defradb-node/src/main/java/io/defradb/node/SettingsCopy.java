@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -32,12 +34,20 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /** Writes a node's configuration for a backup. */
 final class SettingsCopy {
+  /** The first names of all settings, and YAML's key for merging. */
+  private static final Pattern SECTION =
+      Pattern.compile(
+          "(?i)(acp|api|datastore|development|keyring|lens|log|net|replicator|secretfile|telemetry|tls|<<)(\\..*)?");
+
+  private static final Pattern SECRET =
+      Pattern.compile("(?i).*(secret(?!file)|passphrase|password).*");
+
   private SettingsCopy() {}
 
   /**
-   * Returns {@code config.yaml} without comments and without settings whose names end with
-   * "secret". The effective settings for access and audit follow, because they can come from flags,
-   * variables or a program.
+   * Returns {@code config.yaml} without comments, secrets and sections that have no settings,
+   * because these can hold the values of aliases. The effective settings for access and audit
+   * follow, because they can come from flags, variables or a program.
    */
   static String of(NodeConfig config) {
     Path file = config.rootDirectory().resolve("config.yaml");
@@ -49,6 +59,7 @@ final class SettingsCopy {
           parsed instanceof MappingNode map
               ? map
               : new MappingNode(Tag.MAP, new ArrayList<>(), FlowStyle.BLOCK);
+      root.getValue().removeIf(entry -> !isNamed(entry, SECTION));
       removeSecrets(root, Collections.newSetFromMap(new IdentityHashMap<>()));
       effective(config)
           .forEach(
@@ -87,6 +98,9 @@ final class SettingsCopy {
     values.put("net.p2pdisabled", !config.net().isEnabled());
     if (config.net().isEnabled()) {
       values.put("net.p2paddresses", config.net().addresses());
+      values.put("net.peers", config.net().peers());
+      values.put("net.relays", config.net().reach().relays());
+      values.put("net.subnet", config.net().topics().subnet());
       values.put("net.kms", config.net().hasKeyExchange() ? "pubsub" : "none");
     }
     if (config.store().durability() == NodeConfig.Durability.SYNC) {
@@ -156,12 +170,17 @@ final class SettingsCopy {
 
   private static void removeSecrets(Node node, Set<Node> seen) {
     if (node instanceof MappingNode map && seen.add(node)) {
-      map.getValue()
-          .removeIf(
-              entry ->
-                  entry.getKeyNode() instanceof ScalarNode key
-                      && key.getValue().toLowerCase(Locale.ROOT).endsWith("secret"));
+      List<Node> secrets =
+          map.getValue().stream()
+              .filter(it -> isNamed(it, SECRET))
+              .map(NodeTuple::getValueNode)
+              .toList();
+      map.getValue().removeIf(entry -> secrets.contains(entry.getValueNode()));
       map.getValue().forEach(entry -> removeSecrets(entry.getValueNode(), seen));
     }
+  }
+
+  private static boolean isNamed(NodeTuple entry, Pattern name) {
+    return entry.getKeyNode() instanceof ScalarNode key && name.matcher(key.getValue()).matches();
   }
 }

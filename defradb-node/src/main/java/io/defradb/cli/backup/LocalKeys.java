@@ -12,7 +12,9 @@ import io.defradb.identity.Keyring;
 import io.defradb.multiformats.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,21 +49,33 @@ final class LocalKeys {
     }
   }
 
-  /**
-   * Returns the same keys from the newest backup that includes them, if the passphrase opens it.
-   */
+  /** Returns those of the same keys that other backups include, if the passphrase opens them. */
   private static SortedMap<String, Bytes> borrow(
       BackupRepository repository, BackupKeys needed, Secret passphrase) throws IOException {
-    Optional<BackupKeys> same =
-        repository.all(damage -> {}).stream()
-            .map(backup -> backup.manifest().keys())
-            .filter(keys -> keys.areIncluded() && keys.fingerprints().equals(needed.fingerprints()))
-            .reduce((older, newer) -> newer);
-    try {
-      return same.isPresent() ? open(same.get(), passphrase) : new TreeMap<>();
-    } catch (DefraException wrong) {
-      return new TreeMap<>(); // the keyring may have them
+    Map<Map<String, String>, BackupKeys> newestByKeys = new LinkedHashMap<>();
+    repository.all(damage -> {}).stream()
+        .map(backup -> backup.manifest().keys())
+        .filter(BackupKeys::areIncluded)
+        .forEach(keys -> newestByKeys.put(keys.fingerprints(), keys));
+    SortedMap<String, Bytes> found = new TreeMap<>();
+    for (BackupKeys other : newestByKeys.values()) {
+      List<String> names =
+          needed.fingerprints().entrySet().stream()
+              .filter(other.fingerprints().entrySet()::contains)
+              .map(Map.Entry::getKey)
+              .filter(name -> !found.containsKey(name))
+              .toList();
+      try {
+        if (!names.isEmpty()) {
+          SortedMap<String, Bytes> keys = open(other, passphrase);
+          keys.keySet().retainAll(names);
+          found.putAll(keys);
+        }
+      } catch (DefraException wrong) {
+        // The keyring may have them.
+      }
     }
+    return found;
   }
 
   private static SortedMap<String, Bytes> open(BackupKeys keys, Secret passphrase)

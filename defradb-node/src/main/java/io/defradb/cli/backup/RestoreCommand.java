@@ -84,7 +84,11 @@ final class RestoreCommand {
       marker.write();
       try (BackupTarget target = NamedTarget.of(call).forReading(staged.scratch())) {
         var repository = new BackupRepository(target);
-        repository.checkHidden();
+        int hidden = repository.checkHidden();
+        if (hidden > repository.names().keySet().stream().reduce(0, Math::max)) {
+          report.addWarning(
+              "the newest backup, " + hidden + ", is hidden by a delete marker, and was not used");
+        }
         restore(repository, BackupChoice.choose(repository, number, point), staged);
       } catch (DefraException failure) {
         if (!wasExpected && !hasChangedRoot && isRejection(failure)) {
@@ -221,6 +225,8 @@ final class RestoreCommand {
     if (call.isOn("new-identity")) {
       keys.omitIdentity();
       report.addDifference("the node gets a new peer key and identity");
+      report.addWarning(
+          "the node keeps the original's replicators and subscriptions, so its changes and deletions reach their peers. Start a copy for tests with --no-p2p");
     }
     keys.requireStorable();
     List<String> missing = keys.missing();

@@ -46,6 +46,7 @@ public final class TemporaryRestore {
     try (BackupTarget opened =
         new NamedTarget(call, target).forReading(folder.resolve("archive"))) {
       var repository = new BackupRepository(opened);
+      repository.checkHidden();
       Backup backup = repository.get(number);
       BackupManifest manifest = backup.manifest();
       var keys = new LocalKeys(Settings.of(call), repository, manifest);

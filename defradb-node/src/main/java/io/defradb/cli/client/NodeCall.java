@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.config.CommandTokens;
-import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.cli.keyring.KeyringGroup;
 import io.defradb.client.NodeAnswer;
@@ -24,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +35,9 @@ final class NodeCall {
   private static final Duration FOR_EVER = Duration.ZERO;
 
   private static final String TRANSACTION = "x-defradb-tx";
+
+  /** Matches the beginning of a JSON value, and an empty body. */
+  private static final Pattern JSON = Pattern.compile("[{\\[\"\\d-]|true|false|null|$");
 
   private final Call call;
   private final Supplier<OneShotClient> client;
@@ -81,7 +84,7 @@ final class NodeCall {
       throw new CommandException("--output must be json or table");
     }
     Settings settings = Settings.of(call);
-    NodeUrl node = OneShotClient.parse(settings.text(Setting.ADDRESS));
+    NodeUrl node = OneShotClient.parse(settings.nodeAddress());
     Optional<String> given = caller == null ? settings.token() : Optional.empty();
     Optional<Supplier<String>> tokens =
         given.isPresent()
@@ -139,7 +142,7 @@ final class NodeCall {
    * text.
    */
   byte[] send(String method, String path, Map<String, String> parameters, byte @Nullable [] body) {
-    return result(client.get().send(method, path, parameters, body));
+    return result(answer(method, path, parameters, body));
   }
 
   /** Returns the body of a response. Any status but success is thrown with the node's text. */
@@ -175,10 +178,23 @@ final class NodeCall {
     return send("POST", path, Map.of(), body.bytes());
   }
 
-  /** Returns the response whatever its status; throws only if the connection fails. */
+  /**
+   * Returns the response whatever its status; throws if the connection fails, or if another server
+   * has reported success.
+   */
   NodeAnswer answer(
       String method, String path, Map<String, String> parameters, byte @Nullable [] body) {
-    return client.get().send(method, path, parameters, body);
+    NodeAnswer answer = client.get().send(method, path, parameters, body);
+    String start =
+        new String(answer.body(), 0, Math.min(answer.body().length, 80), StandardCharsets.UTF_8)
+            .strip();
+    if (answer.isSuccess()
+        && (method.equals("GET") ? start.startsWith("<") : !JSON.matcher(start).lookingAt())) {
+      throw new CommandException(
+          "the response is not from a node, but perhaps from a proxy. It begins with: "
+              + start.lines().findFirst().orElse(""));
+    }
+    return answer;
   }
 
   OneShotClient.Opened open(

@@ -84,7 +84,7 @@ public final class CommandTokens {
   }
 
   private static NodeUrl node(Settings settings) {
-    return OneShotClient.parse(settings.text(Setting.ADDRESS));
+    return OneShotClient.parse(settings.nodeAddress());
   }
 
   private static @Nullable String account(Settings settings) {

@@ -29,7 +29,7 @@ final class MisspelledSettings {
    * it has a text instead of settings.
    */
   private static final Pattern TELLING =
-      Pattern.compile("^api$|^keyring|acp|auth(?!or)|audit|tls|ssl|oidc|encrypt|login");
+      Pattern.compile("^api$|^keyring|acp|auth(?!or)|audit|tls|ssl|oidc|encrypt|login|passphrase");
 
   private static final int LETTERS_PER_TYPO = 6;
 

@@ -18,6 +18,9 @@ public final class Secret {
   private static final Pattern PASTED =
       Pattern.compile("^[\\p{Pi}\\p{Pf}\\p{Z}\\p{C}]|[\\p{Pi}\\p{Pf}\\p{Z}\\p{C}]\\z");
 
+  private static final Pattern LOOKALIKE =
+      Pattern.compile("\\p{IsLatin}\\p{Mn}|.[\\p{Z}\\p{C}&&[^ ]].");
+
   private final Call call;
   private final String name;
   private final String file;
@@ -50,6 +53,11 @@ public final class Secret {
       call.warn(
           name
               + " begins or ends with a typographic quote or an invisible character, which is a part of the password");
+    }
+    if (LOOKALIKE.matcher(entry.value()).find()) {
+      call.warn(
+          name
+              + " has an invisible character, an unusual space or a separate accent, which you could not type from a printed copy");
     }
     return entry.value();
   }

@@ -111,7 +111,7 @@ final class SecuritySettings {
     return Settings.parseSwitch(setting.key(), text(file, setting));
   }
 
-  private static boolean hasTls(Map<String, Object> file) {
+  static boolean hasTls(Map<String, Object> file) {
     return isOn(file, Setting.TLS)
         || Stream.of(Setting.PUBLIC_KEY_PATH, Setting.PRIVATE_KEY_PATH, Setting.TLS_DOMAINS)
             .anyMatch(setting -> !isDefault(file, setting));

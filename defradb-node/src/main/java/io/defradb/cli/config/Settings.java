@@ -245,6 +245,16 @@ public final class Settings {
     return new Secret(call, name, text(Setting.SECRET_FILE), entry);
   }
 
+  /** Returns the address for clients. It has TLS if the node in the root directory has. */
+  public String nodeAddress() {
+    String address = text(Setting.ADDRESS);
+    return !address.contains("://")
+            && isFromFile(Setting.ADDRESS)
+            && SecuritySettings.hasTls(fileValues())
+        ? "https://" + address
+        : address;
+  }
+
   /** Returns the root directory of the node. */
   public Path root() {
     return root;

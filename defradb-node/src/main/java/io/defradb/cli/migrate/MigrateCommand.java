@@ -5,7 +5,6 @@ import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Flag;
-import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.identity.Identity;
@@ -44,8 +43,7 @@ public final class MigrateCommand {
     Path trusted = settings.trustedCertificates();
     var source =
         new NodeApi(OneShotClient.parse(call.text("from").orElseThrow()), identity, trusted);
-    var target =
-        new NodeApi(OneShotClient.parse(settings.text(Setting.ADDRESS)), identity, trusted);
+    var target = new NodeApi(OneShotClient.parse(settings.nodeAddress()), identity, trusted);
     var policies =
         new PolicyFiles(call.list("policy").stream().map(call.console()::readFile).toList());
     Findings findings =

@@ -3,9 +3,11 @@ package io.defradb.http.login;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1String;
-import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.x500.AttributeTypeAndValue;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 
@@ -15,12 +17,13 @@ final class CertificateLogin {
 
   /** The principal is named after the only common name of the subject. */
   static Login of(X509Certificate certificate, Instant now) {
-    RDN[] names =
-        X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded())
-            .getRDNs(BCStyle.CN);
-    if (names.length != 1
-        || names[0].isMultiValued()
-        || !(names[0].getFirst().getValue() instanceof ASN1String name)) {
+    X500Name subject = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+    List<AttributeTypeAndValue> names =
+        Stream.of(subject.getRDNs(BCStyle.CN))
+            .flatMap(part -> Stream.of(part.getTypesAndValues()))
+            .filter(attribute -> attribute.getType().equals(BCStyle.CN))
+            .toList();
+    if (names.size() != 1 || !(names.get(0).getValue() instanceof ASN1String name)) {
       throw Login.unfit("the subject of the certificate needs exactly one common name");
     }
     // A connection or a resumed session can last longer than the certificate.

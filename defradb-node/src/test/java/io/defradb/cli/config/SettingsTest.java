@@ -432,4 +432,11 @@ class SettingsTest {
     assertThat(settings().securityMistakes())
         .containsExactly("config.yaml has no value for api.require-auth, which counts as false");
   }
+
+  @Test
+  void givenANodeWithTlsInTheRootDirectory_thenClientsUseTls() throws Exception {
+    PrivateFiles.write(settings().configFile(), "api: {address: 'localhost:9181', tls: true}");
+
+    assertThat(settings().nodeAddress()).isEqualTo("https://localhost:9181");
+  }
 }

@@ -36,6 +36,19 @@ class BackupPassphraseTest {
   }
 
   @Test
+  void givenCharactersThatPaperDoesNotShow_whenCreating_thenAWarningNamesThem() throws Exception {
+    try (var source = new BackedUpNode(folder, "type Item { n: Int }")) {
+      for (String pasted : new String[] {"correct\u00a0horse staple", "cafe\u0301 horse staple"}) {
+        String create = CREATE.replace("target", "target" + pasted.length());
+        assertThat(source.cli.with(VARIABLE, pasted).run(create).ok().err())
+            .contains("you could not type from a printed copy");
+      }
+      assertThat(source.cli.with(VARIABLE, "caf\u00e9 horse staple").run(CREATE).ok().err())
+          .doesNotContain("printed copy");
+    }
+  }
+
+  @Test
   void givenABackupUnderTheShortenedPassphrase_whenOpenedWithTheKeptOne_thenAWarningSaysWhatToDo()
       throws Exception {
     try (var source = new BackedUpNode(folder, "type Item { n: Int }")) {

@@ -3,11 +3,15 @@ package io.defradb.node.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import io.defradb.cli.InProcessCli;
+import io.defradb.cli.config.Setting;
 import io.defradb.crypto.KeyType;
 import io.defradb.node.testing.BackedUpNode;
 import io.defradb.node.testing.ClosedNode;
 import io.defradb.node.testing.Person;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -506,6 +510,7 @@ class RestoreDayTest {
     node.cli.run("backup create target").ok();
     assertThat(node.cli.run(RESTORE + " --backup 1").error())
         .contains("lacks the node's node-identity-key");
+    assertThat(node.cli.run(RESTORE).error()).contains("lacks the node's node-identity-key");
     node.backUp();
 
     assertThat(node.cli.run(RESTORE + " --backup 1").ok().err()).contains("identity was replaced");
@@ -513,5 +518,52 @@ class RestoreDayTest {
     assertThat(node.cli.run(export + "new").ok().out())
         .isEqualTo(node.cli.run(export + node.root).ok().out())
         .isNotEqualTo(former);
+  }
+
+  @Test
+  void givenSecretsInTheConfiguration_thenTheBackupHasAllSettingsAndNoSecret() throws Exception {
+    var text =
+        new StringBuilder(
+            "x-shared: &pw hidden1\nkeyring: {secret: *pw}\nbackup: {pass: hidden2}\napi: {password: hidden3}\n");
+    List<String> keys =
+        Stream.of(Setting.values())
+            .filter(it -> it != Setting.KEYRING_SECRET)
+            .map(Setting::key)
+            .toList();
+    keys.forEach(key -> text.append(key).append(": kept\n"));
+    Files.writeString(node.root.resolve("config.yaml"), text);
+
+    node.backUp();
+
+    try (Stream<Path> manifests = Files.list(folder.resolve("target/backups"))) {
+      assertThat(manifests.findAny().orElseThrow())
+          .content()
+          .doesNotContain("hidden")
+          .contains(keys.stream().map(key -> key + ": kept").toList());
+    }
+  }
+
+  @Test
+  void givenAProxyWithAMaintenancePage_thenARevocationFails() throws Exception {
+    var proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    proxy.createContext(
+        "/",
+        exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          exchange.getResponseBody().write("Back soon".getBytes(StandardCharsets.UTF_8));
+          exchange.close();
+        });
+    proxy.start();
+    try {
+      assertThat(
+              node.cli
+                  .run(
+                      "client acp node relationship delete -r admin -a did:cert:ann --url 127.0.0.1:"
+                          + proxy.getAddress().getPort())
+                  .error())
+          .contains("not from a node", "Back soon");
+    } finally {
+      proxy.stop(0);
+    }
   }
 }

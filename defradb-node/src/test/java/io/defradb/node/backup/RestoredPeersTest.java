@@ -76,6 +76,26 @@ class RestoredPeersTest {
   }
 
   @Test
+  void givenARemovedSubscription_whenAnOlderBackupIsRestored_thenItDoesNotReturn()
+      throws Exception {
+    try (DefraNode node = start("node")) {
+      InProcessCli cli = BackedUpNode.cli(folder, node);
+      TestNodes.sendRequest(node, "POST", "/api/v0/schema", "type A { n: Int } type B { n: Int }");
+      for (String change : List.of("add A,B", "remove A")) {
+        cli.run("client p2p collection " + change).ok();
+        cli.run("backup create target --rootdir node --include-keys").ok();
+      }
+
+      assertThat(cli.run("backup restore target --rootdir new --backup 1").ok().err())
+          .contains("removed: subscriptions to collections and documents (1)");
+    }
+    try (DefraNode restored = start("new")) {
+      assertThat(BackedUpNode.cli(folder, restored).run("client p2p collection getall").json())
+          .hasSize(1);
+    }
+  }
+
+  @Test
   void givenARevokedDevice_whenAnOlderBackupOfItsHubIsRestored_thenItStaysRevoked()
       throws Exception {
     Files.writeString(

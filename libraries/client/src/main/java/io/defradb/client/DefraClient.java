@@ -167,6 +167,9 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
           if (head.statusCode() / 100 != 2) {
             throw refusal(head, bytes);
           }
+          if (head.headers().firstValue("Content-Type").orElse("").startsWith("text/html")) {
+            throw unavailable(new IOException("the response is a web page, perhaps of a proxy"));
+          }
           return bytes;
         });
   }

@@ -177,6 +177,9 @@ public interface Transaction extends AutoCloseable {
    */
   void commit();
 
+  /** Lets the commit use the reserve of a full disk, because it can end a right. */
+  default void markUrgent() {}
+
   /** Discards uncommitted changes. Idempotent. */
   @Override
   void close();

@@ -26,6 +26,7 @@ public final class WriteBatch {
   private final List<Operation> operations = new ArrayList<>();
 
   private boolean isFreeingSpace;
+  private boolean isUrgent;
 
   /**
    * Lets a store write this batch on a nearly full disk, because it removes data, or records the
@@ -37,6 +38,15 @@ public final class WriteBatch {
 
   public boolean isFreeingSpace() {
     return isFreeingSpace;
+  }
+
+  /** Marks a small batch that ends a right, and so may use most of the reserve of disk space. */
+  public void setUrgent(boolean isUrgent) {
+    this.isUrgent = isUrgent;
+  }
+
+  public boolean isUrgent() {
+    return isUrgent;
   }
 
   public WriteBatch put(ColumnFamily columnFamily, byte[] key, byte[] value) {

@@ -181,6 +181,8 @@ final class GroupCommitter {
   }
 
   private void write(Accepted accepted) {
+    accepted.batch.setUrgent(
+        accepted.members.stream().allMatch(it -> it.encoded.transaction().isUrgent()));
     accepted.batch.setFreeingSpace(
         (accepted.members.size() == 1 && accepted.members.get(0).encoded.transaction().isRemoval())
             || accepted.batch.operations().stream()

@@ -84,6 +84,7 @@ final class StoreTransaction implements Transaction {
   private @Nullable TransactionReads reads;
   private @Nullable Removal removal;
   private long counted;
+  private boolean isUrgent;
   private boolean isClosed;
 
   StoreTransaction(
@@ -245,6 +246,15 @@ final class StoreTransaction implements Transaction {
   Removal beginRemoval() {
     removal = new Removal(this, target);
     return removal;
+  }
+
+  @Override
+  public void markUrgent() {
+    isUrgent = true;
+  }
+
+  boolean isUrgent() {
+    return isUrgent;
   }
 
   boolean isRemoval() {

@@ -146,10 +146,12 @@ final class RocksDbInstance implements AutoCloseable {
   }
 
   long sizeBytes() {
-    return read(
-        () ->
-            database.getAggregatedLongProperty("rocksdb.total-sst-files-size")
-                + database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
+    return read(() -> database.getAggregatedLongProperty("rocksdb.total-sst-files-size"))
+        + memtableBytes();
+  }
+
+  long memtableBytes() {
+    return read(() -> database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
   }
 
   /** Returns the names of the table files. */

@@ -123,7 +123,9 @@ public final class RocksDbStore implements KeyValueStore {
     change(
         instance -> {
           byte[] encoded = instance.encode(batch);
-          if (!batch.isFreeingSpace() || !space.hasHalfReserve(encoded.length)) {
+          if (batch.isUrgent()) {
+            space.checkUrgent(encoded.length);
+          } else if (!batch.isFreeingSpace() || !space.hasHalfReserve(encoded.length)) {
             space.check(encoded.length);
           }
           long before = instance.sequence();
@@ -226,7 +228,7 @@ public final class RocksDbStore implements KeyValueStore {
 
   @Override
   public StoreCheckpoint checkpoint() {
-    space.check(0);
+    space.checkUrgent(recovery.read(RocksDbInstance::memtableBytes)); // they are flushed
     return RocksDbCheckpoint.create(this, opener);
   }
 

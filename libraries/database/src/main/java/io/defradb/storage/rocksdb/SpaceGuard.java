@@ -52,6 +52,14 @@ final class SpaceGuard {
     return usableBytes.getAsLong() >= reserveBytes / 2 + batchBytes;
   }
 
+  /** Throws STORAGE_FULL if some bytes would use the last sixteenth of the reserve. */
+  void checkUrgent(long bytes) {
+    DefraException shortage = shortage(bytes - reserveBytes * 15 / 16);
+    if (shortage != null) {
+      throw shortage;
+    }
+  }
+
   /** Reads the free space. Returns the error for a batch that would use the reserve, or null. */
   @Nullable DefraException shortage(long batchBytes) {
     long usable = usableBytes.getAsLong();

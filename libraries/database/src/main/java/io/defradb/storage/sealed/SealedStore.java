@@ -104,6 +104,7 @@ public final class SealedStore implements KeyValueStore {
   private WriteBatch seal(WriteBatch batch) {
     var sealed = new WriteBatch();
     sealed.setFreeingSpace(batch.isFreeingSpace());
+    sealed.setUrgent(batch.isUrgent());
     for (WriteBatch.Operation operation : batch.operations()) {
       ColumnFamily columnFamily = operation.columnFamily();
       byte[] key = operation.key();

@@ -40,4 +40,12 @@ class SpaceGuardTest {
     }
     assertThat(looks).hasValue(1);
   }
+
+  @Test
+  void anUrgentWriteUsesAllButASixteenthOfTheReserve() {
+    usable.set(50);
+
+    assertThatCode(() -> guard.checkUrgent(10)).doesNotThrowAnyException();
+    assertThatThrownBy(() -> guard.checkUrgent(30)).hasMessageContaining("no space");
+  }
 }

@@ -81,6 +81,7 @@ public record FleetStore(Database database) {
               Table.CERTIFICATE,
               Table.REVOCATION,
               Table.ASSIGNMENT,
+              Table.EXAMINED,
               Table.INVITATION)) {
         Transaction listed = table == Table.INVITATION ? own : later;
         for (LocalState.Entry entry :
