@@ -391,13 +391,26 @@ public final class Settings {
             key ->
                 mistakes.add(
                     "config.yaml has several values for " + key + ", and only the last counts"));
-    Set<String> empty = ConfigFile.emptyKeys(configFile());
-    SecuritySettings.ALL.stream()
-        .filter(it -> it.initial().equals(false) && empty.contains(it.key()) && !isOn(it))
-        .forEach(
-            it ->
-                mistakes.add(
-                    "config.yaml has no value for " + it.key() + ", which counts as false"));
+    mistakes.addAll(emptySwitches());
+    return mistakes;
+  }
+
+  /** Describes the switches for security that are off because they are named without a value. */
+  private List<String> emptySwitches() {
+    Set<String> emptyKeys = ConfigFile.emptyKeys(configFile());
+    Map<String, String> variables = new HashMap<>(DotEnv.parse(secretText));
+    variables.putAll(call.console().environment());
+    List<String> mistakes = new ArrayList<>();
+    for (Setting setting : SecuritySettings.ALL) {
+      if (!setting.initial().equals(false)) {
+        continue;
+      }
+      if (emptyKeys.contains(setting.key()) && !isOn(setting)) {
+        mistakes.add("config.yaml has no value for " + setting.key() + ", which counts as false");
+      } else if ("".equals(variables.get(setting.variable())) && !isOn(setting)) {
+        mistakes.add(setting.variable() + " is empty, which counts as false");
+      }
+    }
     return mistakes;
   }
 

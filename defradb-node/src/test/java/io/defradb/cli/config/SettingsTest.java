@@ -434,6 +434,21 @@ class SettingsTest {
   }
 
   @Test
+  void givenAnEmptyVariableOfASwitchForSecurity_thenItIsAMistakeUnlessTheSwitchIsOn()
+      throws Exception {
+    String mistake = "DEFRA_API_REQUIRE_AUTH is empty, which counts as false";
+    Files.writeString(folder.resolve(".env"), "DEFRA_API_REQUIRE_AUTH=\n");
+    assertThat(settings().securityMistakes()).containsExactly(mistake);
+
+    Files.delete(folder.resolve(".env"));
+    environment.put("DEFRA_API_REQUIRE_AUTH", "");
+    assertThat(settings().securityMistakes()).containsExactly(mistake);
+
+    write("api: {require-auth: true}");
+    assertThat(settings().securityMistakes()).isEmpty();
+  }
+
+  @Test
   void givenANodeWithTlsInTheRootDirectory_thenClientsUseTls() throws Exception {
     PrivateFiles.write(settings().configFile(), "api: {address: 'localhost:9181', tls: true}");
 
