@@ -1,6 +1,7 @@
 package io.defradb.node.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.defradb.db.verify.Finding;
 import io.defradb.node.DefraNode;
@@ -11,9 +12,11 @@ import io.defradb.node.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -79,6 +82,36 @@ class StoredVersionsTest {
       var store = new SampleStore("127.0.0.1:" + node.httpAddress().getPort());
       new RecordedReads(SampleFiles.STORES.resolve(name + ".txt")).check(store);
       checkWrites(store);
+    }
+  }
+
+  @Test
+  void givenMarkersAndARotatedKey_whenRebuilt_thenTheMarkersNameTheSameCommits() throws Exception {
+    SampleFiles.unpack(SampleFiles.STORES.resolve("2-sealed.zip"), root);
+    SampleStore.lens("{}");
+    NodeConfig config = config(true);
+    String rotation = "/api/v0/storage/key-rotation";
+    String digests;
+    try (DefraNode node = DefraNode.start(config)) {
+      TestNodes.sendRequest(node, "POST", rotation, "");
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(
+              () ->
+                  TestNodes.sendRequest(node, "GET", rotation, "")
+                      .body()
+                      .contains("\"oldKeyNeeded\":false"));
+      digests = TestNodes.sendRequest(node, "GET", "/api/v0/p2p/digest", "").body();
+    }
+
+    var forced = new StoreRepair.Options(List.of(), null, false, true);
+    new StoreRepair(config, forced, finding -> {}, note -> {}).run();
+
+    try (DefraNode node = DefraNode.start(config)) {
+      assertThat(TestNodes.sendRequest(node, "GET", "/api/v0/p2p/digest", "").body())
+          .contains("Digest")
+          .isEqualTo(digests);
+      new SampleRetention(new SampleStore("127.0.0.1:" + node.httpAddress().getPort())).check();
     }
   }
 

@@ -1,6 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.db.marker.Markers;
+import io.defradb.storage.DigestMask;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -87,6 +88,11 @@ public interface LocalState {
     public int number() {
       return number;
     }
+  }
+
+  /** Returns the mask for the digests of blocks in keys. */
+  default DigestMask mask() {
+    return DigestMask.NONE;
   }
 
   byte @Nullable [] get(Space space, byte[] key);

@@ -5,14 +5,15 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.CatalogStore;
 import io.defradb.db.feed.FeedState;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.Frame;
+import io.defradb.db.log.FrameWriter;
 import io.defradb.db.log.LogCodec;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogRecord;
 import io.defradb.db.log.Origin;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.marker.Markers;
@@ -21,8 +22,10 @@ import io.defradb.db.verify.StoredBlocks;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
+import io.defradb.storage.DigestMask;
 import io.defradb.storage.KeyGaps;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
@@ -67,6 +70,7 @@ final class StoreCopy {
   private final MetadataCopy.@Nullable Content metadata;
   private final Map<ColumnFamily, List<KeyRange>> gaps = new HashMap<>();
   private final @Nullable SealedStore cipher;
+  private final MaskChange masks;
   private WriteBatch batch = new WriteBatch();
   private long batchBytes;
   private long entries;
@@ -88,6 +92,10 @@ final class StoreCopy {
       source.close();
     }
     this.cipher = cipher(key);
+    try (Snapshot snapshot = target.snapshot()) {
+      this.masks =
+          new MaskChange(cipher == null ? DigestMask.NONE : cipher.mask(), snapshot.mask());
+    }
   }
 
   /** Returns whether the manifest has lost its end, so that it describes an earlier state. */
@@ -151,10 +159,10 @@ final class StoreCopy {
 
   /** Copies the entries. Throws CORRUPT if the copy could expose protected or erased documents. */
   void run() {
-    for (ColumnFamily column : List.of(LogKeys.ENTRIES, ColumnFamilies.ENCRYPTION)) {
-      copy(column)
-          .forEach(gap -> source.scanTables(column, gap, (key, value) -> put(column, key, value)));
-    }
+    copy(LogKeys.ENTRIES)
+        .forEach(gap -> source.scanTables(LogKeys.ENTRIES, gap, this::putUncovered));
+    ColumnFamily keys = ColumnFamilies.ENCRYPTION;
+    copy(keys).forEach(gap -> source.scanTables(keys, gap, (key, value) -> put(keys, key, value)));
     copy(ColumnFamilies.SYSTEM).forEach(gap -> requireFromMetadata(ColumnFamilies.SYSTEM, gap));
     for (ColumnFamily column :
         List.of(
@@ -210,18 +218,57 @@ final class StoreCopy {
     }
     byte[] value;
     try {
-      value = cipher == null ? stored : cipher.decrypt(column, key, stored);
+      value = decrypt(column, key, stored);
       check(column, key, value);
+      masks.put(batch, column, key, value);
     } catch (DefraException damaged) {
       return false;
     }
-    batch.put(column, key, value);
     entries++;
     batchBytes += key.length + value.length;
     if (batchBytes >= BATCH_BYTES) {
       flush();
     }
     return true;
+  }
+
+  private byte[] decrypt(ColumnFamily column, byte[] key, byte[] stored) {
+    return cipher == null ? stored : cipher.decrypt(column, key, stored);
+  }
+
+  /**
+   * Copies those records of a frame from a table file that no copied frame spans. The file can be
+   * older than a frame that has joined the records with their neighbours.
+   */
+  private void putUncovered(byte[] key, byte[] stored) {
+    Frame frame;
+    try {
+      byte[] value = decrypt(LogKeys.ENTRIES, key, stored);
+      check(LogKeys.ENTRIES, key, value);
+      frame = Frame.decode(LogKeys.seq(key), value);
+    } catch (DefraException damaged) {
+      return;
+    }
+    flush();
+    try (Snapshot snapshot = target.snapshot()) {
+      for (LogRecord record : frame.records()) {
+        if (!isCovered(snapshot, record)) {
+          var single = new FrameWriter();
+          single.add(record);
+          batch.put(LogKeys.ENTRIES, LogKeys.seq(record.seq()), single.finish(record.seq()));
+          entries++;
+        }
+      }
+    }
+  }
+
+  private static boolean isCovered(Snapshot snapshot, LogRecord record) {
+    var rest = new KeyRange(LogKeys.seq(record.firstSeq()), null);
+    try (Cursor frames = snapshot.cursor(LogKeys.ENTRIES, rest, false)) {
+      return frames.next()
+          && Frame.decode(LogKeys.seq(frames.key()), frames.value()).records().get(0).firstSeq()
+              <= record.seq();
+    }
   }
 
   private static boolean isDerived(ColumnFamily column, byte[] key) {
@@ -236,20 +283,25 @@ final class StoreCopy {
 
   private void check(ColumnFamily column, byte[] key, byte[] value) {
     if (column.equals(LogKeys.ENTRIES)) {
-      long seq = LogKeys.seq(key);
-      StoredBlocks.decode(seq, value);
-      lastSeq = Math.max(lastSeq, seq);
-      if (CommitPack.entries(seq, value).get(0).kind() == LogEntry.Kind.SCHEMA) {
-        lastSchemaSeq = Math.max(lastSchemaSeq, seq);
+      for (LogRecord record : StoredBlocks.decode(LogKeys.seq(key), value).records()) {
+        if (record.entries().get(0).kind() == LogEntry.Kind.SCHEMA) {
+          lastSchemaSeq = Math.max(lastSchemaSeq, record.seq());
+        }
       }
+      lastSeq = Math.max(lastSeq, LogKeys.seq(key));
     } else if (column.equals(ColumnFamilies.STATE)) {
-      lastSeq = Math.max(lastSeq, DocumentRecord.decode(value).lastSeq());
+      lastSeq = Math.max(lastSeq, DocumentRecord.decodeValues(value).lastSeq());
     } else if (column.equals(LogKeys.IMAGES)) {
       LogCodec.decodeImage(value);
     } else if ((column.equals(ColumnFamilies.PENDING) || column.equals(ColumnFamilies.ENCRYPTION))
-        && !Arrays.equals(key, BlockLocation.key(BlockCodec.cid(value)))) {
+        && !isKeyOf(BlockCodec.cid(value), key)) {
       throw new DefraException(ErrorCode.CORRUPT, "a block does not match its CID");
     }
+  }
+
+  private boolean isKeyOf(Cid cid, byte[] key) {
+    return Arrays.equals(key, cid.digest().unsafeArray())
+        || (cipher != null && Arrays.equals(key, cipher.mask().key(cid)));
   }
 
   private void flush() {
@@ -284,30 +336,12 @@ final class StoreCopy {
     boolean isEndUnknown =
         source.hasLostWrites()
             || KeyGaps.overlap(gaps(LogKeys.ENTRIES), new KeyRange(LogKeys.seq(lastSeq + 1), null));
-    var gap =
-        new LogEntry(
-            0,
-            0,
-            1,
-            LogEntry.Kind.GAP,
-            LogEntry.Op.DELETE,
-            null,
-            null,
-            "",
-            List.of(),
-            0,
-            List.of(),
-            now,
-            Origin.LOCAL,
-            null,
-            false,
-            false,
-            List.of());
-    byte[] key = LogKeys.seq(lastSeq + (isEndUnknown ? SKIPPED_SEQS : 1));
+    LogEntry gap = LogEntry.of(LogEntry.Kind.GAP, LogEntry.Op.DELETE, null, "", now, Origin.LOCAL);
+    long seq = lastSeq + (isEndUnknown ? SKIPPED_SEQS : 1);
+    var frame = new FrameWriter();
+    frame.add(seq, List.of(gap.inTransaction(0, 1)), 0, List.of(), false);
     target.write(
-        new WriteBatch()
-            .put(LogKeys.ENTRIES, key, CommitPack.encode(List.of(gap), 0, List.of(), List.of())),
-        Durability.OS);
+        new WriteBatch().put(LogKeys.ENTRIES, LogKeys.seq(seq), frame.finish(seq)), Durability.OS);
   }
 
   boolean hasGaps(ColumnFamily column) {

@@ -13,18 +13,22 @@ import org.jspecify.annotations.Nullable;
  *     than the keys
  */
 public record ColumnFamily(String name, int id, Access access, boolean isSealed) {
-  /**
-   * An access pattern. POINT: by whole key, so filters are useful. KEPT: like POINT, but entries
-   * are hardly ever changed or deleted, so merging files frees no space. SCAN: by range. LOG: by
-   * range, too, but each new key is the highest, and the user has already compressed the value.
-   * RUNS: like POINT, a few entries that every run writes. They matter only together with data in
-   * other column families, so closing does not flush for them alone.
-   */
+  /** An access pattern. */
   public enum Access {
+    /** By whole key, so filters are useful. */
     POINT,
-    KEPT,
+    /** Like POINT. The entries can be computed from others, and older stores lack the family. */
+    DERIVED,
+    /** Like POINT. The entries are only read until all are deleted, so no files are merged. */
+    RETIRED,
+    /** By range. */
     SCAN,
+    /** By range. Each new key is the highest, and the user has already compressed the value. */
     LOG,
+    /**
+     * Like POINT, a few entries that every run writes. They matter only together with data in other
+     * column families, so closing does not flush for them alone.
+     */
     RUNS
   }
 

@@ -55,21 +55,6 @@ public interface KeyValueStore extends AutoCloseable {
     write(batch, Durability.SYNC);
   }
 
-  /**
-   * Adds many entries to a column family at once, faster than {@link #write}. When it returns, they
-   * and all earlier writes survive a power failure. Only one call at a time.
-   *
-   * @param entries in key order, each key once; closed by the caller
-   * @throws DefraException STORAGE_FULL, STORAGE_FAILED: nothing was added
-   */
-  default void bulkLoad(ColumnFamily columnFamily, Cursor entries) {
-    var batch = new WriteBatch();
-    while (entries.next()) {
-      batch.put(columnFamily, entries.key(), entries.value());
-    }
-    write(batch, Durability.SYNC);
-  }
-
   /** Begins a write of any size. Only one at a time. */
   default BulkWrite beginBulk() {
     return new BatchedBulk(this);
@@ -136,13 +121,13 @@ public interface KeyValueStore extends AutoCloseable {
   }
 
   /**
-   * Rewrites the files without the deleted entries that no snapshot needs. Other calls continue
-   * meanwhile.
+   * Rewrites the files of some ranges without the deleted entries that no snapshot needs. Other
+   * calls continue meanwhile.
    *
    * @return false if an older snapshot was open, so that deleted entries may remain
    * @throws java.util.concurrent.CancellationException after {@link #cancelCompactions}
    */
-  default boolean compact() {
+  default boolean compact(List<ColumnRange> ranges) {
     return true;
   }
 
@@ -152,6 +137,9 @@ public interface KeyValueStore extends AutoCloseable {
    * @throws DefraException BUSY if an older snapshot stays open
    */
   default void scrub() {}
+
+  /** Does what {@link #scrub()} does, for the entries of some column families. */
+  default void scrub(List<ColumnFamily> columns) {}
 
   /** Returns a folder in which a repair has left the former files, which no scrub changes. */
   default Optional<Path> damagedCopy() {

@@ -16,6 +16,11 @@ public interface Snapshot extends AutoCloseable {
    */
   Cursor cursor(ColumnFamily columnFamily, KeyRange range, boolean isReverse);
 
+  /** Returns the mask for the digests of blocks in keys and unencrypted values. */
+  default DigestMask mask() {
+    return DigestMask.NONE;
+  }
+
   @Override
   void close();
 }

@@ -228,12 +228,14 @@ public abstract class KeyValueStoreContract {
 
   /** Loads the keys, which must be in order. */
   protected final void load(String... keys) {
-    try (Cursor entries = new KeysCursor(List.of(keys))) {
-      store.bulkLoad(SCAN, entries);
+    try (SortedChanges entries = new KeysCursor(List.of(keys));
+        BulkWrite write = store.beginBulk()) {
+      write.add(SCAN, entries);
+      write.commit();
     }
   }
 
-  private static final class KeysCursor implements Cursor {
+  private static final class KeysCursor implements SortedChanges {
     private final List<String> keys;
     private int at = -1;
 

@@ -1,5 +1,7 @@
 package io.defradb.http.endpoint.graphql;
 
+import io.defradb.db.log.FrameWriter;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
@@ -155,7 +157,9 @@ class SubscriptionStreamTest {
   private static Database databaseWithLog(int entries) {
     LogEntry entry =
         LogEntry.ofAccess(new DocId("bae-1"), "v", 1, List.of(), Instant.EPOCH, Origin.LOCAL, null);
-    byte[] pack = CommitPack.encode(List.of(entry), 0, List.of(), List.of());
+    var frame = new FrameWriter();
+    frame.add(1, List.of(entry), 0, List.of(), false);
+    byte[] pack = frame.finish(1);
     var batch = new WriteBatch();
     for (int seq = 1; seq <= entries; seq++) {
       batch.put(LogKeys.ENTRIES, LogKeys.seq(seq), pack);

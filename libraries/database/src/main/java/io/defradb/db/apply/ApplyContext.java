@@ -2,6 +2,9 @@ package io.defradb.db.apply;
 
 import io.defradb.db.Catalog;
 import io.defradb.db.index.DocumentIndexes;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.keys.VersionNumbers;
+import io.defradb.db.location.BlockFinder;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
@@ -12,21 +15,21 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Bundles the transaction state needed to apply a commit to a document: write buffer, schema
  * catalog, indexes, clock and the list of new change log entries.
  *
- * @param versionNumbers returns the local number of a version ID, 0 for an unknown one
+ * @param blocks finds the stored blocks
  * @param commits receives the log entries, in order
  * @param user the principal that makes the changes; {@code null} = anonymous, or another node
  */
 public record ApplyContext(
     Overlay overlay,
     Catalog catalog,
-    ToIntFunction<String> versionNumbers,
+    VersionNumbers versionNumbers,
+    BlockFinder blocks,
     DocumentIndexes indexes,
     InstantSource clock,
     Origin origin,
@@ -41,6 +44,7 @@ public record ApplyContext(
         overlay,
         catalog,
         versionNumbers,
+        blocks,
         indexes,
         clock,
         origin,
@@ -48,6 +52,11 @@ public record ApplyContext(
         markers,
         sizeLimits,
         did);
+  }
+
+  /** Decodes the stored record of a document. */
+  public DocumentRecord decode(DocId docId, byte[] record) {
+    return DocumentRecord.decode(record, docId, versionNumbers);
   }
 
   int shortId(CollectionVersion collection) {

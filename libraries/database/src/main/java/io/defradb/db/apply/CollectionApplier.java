@@ -3,6 +3,7 @@ package io.defradb.db.apply;
 import io.defradb.dag.Block;
 import io.defradb.db.catalog.CatalogStore;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogEntry;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
@@ -34,7 +35,7 @@ public final class CollectionApplier {
    * @param blocks all blocks to be stored with it, including itself
    * @param signer DID of the signer, if verified
    */
-  public void apply(Cid cid, Block block, List<Commit.Encoded> blocks, @Nullable String signer) {
+  public void apply(Cid cid, Block block, List<EncodedBlock> blocks, @Nullable String signer) {
     long height = block.delta().priority();
     HeadSet advanced = heads().advance(cid, height, block.heads());
     target.overlay().put(ColumnFamilies.SYSTEM, key, HeadList.encode(advanced.heads()));

@@ -1,7 +1,7 @@
 package io.defradb.db.apply;
 
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogEntry;
-import io.defradb.multiformats.Cid;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -13,14 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param entry with seq, index and size still zero
  * @param blocks the bytes of its blocks, with their CIDs
  * @param image already encoded, so that the document's values need not stay in memory; {@code null}
- *     if the entry is not about a document, or if the next entry's image covers it
+ *     if the entry is not about a document, or if the next entry's image covers it; empty if the
+ *     blocks imply it
  * @param stateKey key of the record whose {@code lastSeq} is this entry; {@code null} if the entry
  *     is not about a document, or if the next entry is about the same one
  */
 public record Commit(
-    LogEntry entry, List<Encoded> blocks, byte @Nullable [] image, byte @Nullable [] stateKey) {
-
-  public record Encoded(Cid cid, byte[] bytes) {}
+    LogEntry entry,
+    List<EncodedBlock> blocks,
+    byte @Nullable [] image,
+    byte @Nullable [] stateKey) {
 
   public Commit {
     blocks = List.copyOf(blocks);
@@ -37,6 +39,10 @@ public record Commit(
    */
   public boolean isCoveredByNext() {
     return image == null && entry.kind() == LogEntry.Kind.DOCUMENT;
+  }
+
+  public boolean impliesImage() {
+    return image != null && image.length == 0;
   }
 
   /** Returns this commit without the parts that the next entry covers. */

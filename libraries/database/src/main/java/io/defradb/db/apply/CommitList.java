@@ -1,5 +1,6 @@
 package io.defradb.db.apply;
 
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.multiformats.Cid;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,8 +32,8 @@ public final class CommitList {
 
   private static long bytesOf(Commit commit) {
     long sum = COMMIT_BYTES + (long) CID_BYTES * commit.entry().heads().size();
-    for (Commit.Encoded block : commit.blocks()) {
-      sum += CID_BYTES + block.bytes().length;
+    for (EncodedBlock block : commit.blocks()) {
+      sum += CID_BYTES + 2L * block.bytes().length; // the block and its parts
     }
     byte[] image = commit.image();
     return image == null ? sum : sum + image.length;
@@ -85,7 +86,7 @@ public final class CommitList {
   /** Returns the bytes of a block, or {@code null} if no commit contains it. */
   public byte @Nullable [] block(Cid cid) {
     for (; indexed < commits.size(); indexed++) {
-      for (Commit.Encoded block : commits.get(indexed).blocks()) {
+      for (EncodedBlock block : commits.get(indexed).blocks()) {
         blocks.put(block.cid(), block.bytes());
       }
     }

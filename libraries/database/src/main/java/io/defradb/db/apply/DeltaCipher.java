@@ -4,7 +4,6 @@ import io.defradb.crypto.AesGcm;
 import io.defradb.dag.Block;
 import io.defradb.dag.EncryptionBlock;
 import io.defradb.dag.SealedBlocks;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.overlay.Overlay;
@@ -37,7 +36,8 @@ public final class DeltaCipher {
     if (SealedBlocks.isSealed(block)) {
       return ValueCbor.NULL; // only FieldKeys opens the value of a secret field
     }
-    byte[] stored = overlay.getUntracked(ColumnFamilies.ENCRYPTION, BlockLocation.key(encryption));
+    byte[] stored =
+        overlay.getUntracked(ColumnFamilies.ENCRYPTION, encryption.digest().unsafeArray());
     return stored == null ? null : open(EncryptionBlock.decode(stored).key(), data);
   }
 

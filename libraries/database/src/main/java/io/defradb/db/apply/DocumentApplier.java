@@ -2,12 +2,14 @@ package io.defradb.db.apply;
 
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
+import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.Conflict;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogCodec;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogImage;
@@ -71,7 +73,9 @@ public final class DocumentApplier {
     this.wasDeleted = record != null && record.isDeleted();
     this.state =
         new DocumentState(
-            collection, record == null ? DocumentRecord.create() : record, target.versionNumbers());
+            collection,
+            record == null ? DocumentRecord.create(docId, target.versionNumbers()) : record,
+            target.versionNumbers()::number);
     this.stored = values();
     this.before = stored;
   }
@@ -112,7 +116,7 @@ public final class DocumentApplier {
   public LogEntry.Op finish(
       Cid cid,
       Block composite,
-      List<Commit.Encoded> blocks,
+      List<EncodedBlock> blocks,
       @Nullable String signer,
       List<Conflict> conflicts) {
     var delta = (Delta.Composite) composite.delta();
@@ -150,7 +154,11 @@ public final class DocumentApplier {
             signer,
             wasDeleted,
             conflicts);
-    target.commits().add(new Commit(entry, blocks, image(names, after), key));
+    LogImage image = image(names, after);
+    boolean isImplied = (op == LogEntry.Op.CREATE || coversCreate) && isImplied(image, blocks);
+    target
+        .commits()
+        .add(new Commit(entry, blocks, isImplied ? new byte[0] : LogCodec.encode(image), key));
     before = after;
     coversCreate = false;
     return op;
@@ -193,8 +201,7 @@ public final class DocumentApplier {
       ApplyContext target, CollectionVersion collection, DocId docId, Cid cid, Block composite) {
     byte[] key = Objects.requireNonNull(DocumentKey.of(target.shortId(collection), docId));
     byte[] record = Objects.requireNonNull(target.overlay().get(ColumnFamilies.STATE, key));
-    var applier =
-        new DocumentApplier(target, collection, docId, key, DocumentRecord.decode(record));
+    var applier = new DocumentApplier(target, collection, docId, key, target.decode(docId, record));
     SortedMap<String, Bytes> values = applier.stored;
     if (values != null) {
       applier.logUpdate(cid, composite, List.copyOf(values.keySet()), values);
@@ -217,12 +224,14 @@ public final class DocumentApplier {
             null,
             false,
             List.of());
-    target.commits().add(new Commit(entry, List.of(), image(entry.fields(), after), key));
+    target
+        .commits()
+        .add(new Commit(entry, List.of(), LogCodec.encode(image(entry.fields(), after)), key));
   }
 
-  private byte[] image(List<String> names, @Nullable SortedMap<String, Bytes> after) {
+  private LogImage image(List<String> names, @Nullable SortedMap<String, Bytes> after) {
     if (before == null || after == null) {
-      return LogCodec.encode(new LogImage(after, before));
+      return new LogImage(after, before);
     }
     SortedMap<String, Bytes> changed = new TreeMap<>();
     for (String name : names) {
@@ -231,7 +240,26 @@ public final class DocumentApplier {
         changed.put(name, old);
       }
     }
-    return LogCodec.encode(new LogImage(after, changed, coversCreate));
+    return new LogImage(after, changed, coversCreate);
+  }
+
+  /** Returns whether the log can derive an image from the blocks of its record. */
+  private boolean isImplied(LogImage image, List<EncodedBlock> blocks) {
+    return image.equals(
+        LogImage.impliedBy(
+            coversCreate ? commits(target.commits().last().blocks()) : null, commits(blocks)));
+  }
+
+  private static List<Block> commits(List<EncodedBlock> blocks) {
+    List<Block> commits = new ArrayList<>(blocks.size());
+    for (EncodedBlock block : blocks) {
+      if (block.commit() != null) {
+        commits.add(block.commit());
+      } else if (BlockCodec.isCommit(block.bytes())) {
+        commits.add(BlockCodec.read(block.bytes()));
+      }
+    }
+    return commits;
   }
 
   /** Saves a look-up for a new document whose DocID is that of a key which no other one has. */

@@ -104,7 +104,10 @@ public final class DocumentState {
     Field current = field(number);
     long priority = block.delta().priority();
     boolean wins = SealedValues.wins(current.priority(), current.value(), block, plain);
-    List<Head> heads = new HeadSet(current.heads()).advance(cid, priority, block.heads()).heads();
+    List<Head> heads = current.heads().isEmpty() ? record.impliedHeads(number, cid, block) : null;
+    if (heads == null) {
+      heads = new HeadSet(current.heads()).advance(cid, priority, block.heads()).heads();
+    }
     record
         .fields()
         .put(

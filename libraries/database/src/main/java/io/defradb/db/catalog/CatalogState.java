@@ -1,5 +1,6 @@
 package io.defradb.db.catalog;
 
+import io.defradb.db.keys.VersionNumbers;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.RelationCompletion;
 import io.defradb.schema.RelationSides;
@@ -41,7 +42,8 @@ public record CatalogState(
     Map<String, CollectionVersion> activeByName,
     Map<String, CollectionVersion> activeById,
     Map<String, List<CollectionVersion>> versionsByCollection,
-    Set<String> migrated) {
+    Set<String> migrated)
+    implements VersionNumbers {
 
   static final CatalogState EMPTY = of(1, Map.of(), Map.of(), Map.of(), 0, Map.of());
 
@@ -149,6 +151,17 @@ public record CatalogState(
   /** Returns the version with the local number, or {@code null} if there is none. */
   public @Nullable String versionId(int number) {
     return versionsByNumber.get(number);
+  }
+
+  @Override
+  public int number(String versionId) {
+    return versionNumbers.getOrDefault(versionId, 0);
+  }
+
+  @Override
+  public @Nullable CollectionVersion version(int number) {
+    String id = versionId(number);
+    return id == null ? null : versions.get(id);
   }
 
   /** Returns whether a collection was removed and added again. */

@@ -4,6 +4,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.index.IndexBuilder;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.VersionNumbers;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * documents it uses. It conflicts with every change of the catalog if it did not find a collection,
  * or changes a description itself. Not thread-safe.
  */
-public final class TransactionCatalog implements Catalog {
+public final class TransactionCatalog implements Catalog, VersionNumbers {
   private final Overlay overlay;
   private final PendingCatalog pending;
   private final CatalogIndexes indexes;
@@ -65,6 +66,16 @@ public final class TransactionCatalog implements Catalog {
 
   public CatalogState state() {
     return pending.state();
+  }
+
+  @Override
+  public int number(String versionId) {
+    return state().number(versionId);
+  }
+
+  @Override
+  public @Nullable CollectionVersion version(int number) {
+    return state().version(number);
   }
 
   public boolean isChanged() {

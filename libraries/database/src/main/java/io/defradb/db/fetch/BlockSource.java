@@ -2,17 +2,16 @@ package io.defradb.db.fetch;
 
 import io.defradb.cache.LruMap;
 import io.defradb.db.apply.CommitList;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
-import io.defradb.db.log.CommitPack;
+import io.defradb.db.location.BlockFinder;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogKeys;
-import io.defradb.db.log.LogReader;
+import io.defradb.db.log.LogRecord;
 import io.defradb.db.overlay.Overlay;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +25,7 @@ final class BlockSource {
   private static final int BLOCKS_MAX = 1024;
 
   private final Overlay overlay;
+  private final BlockFinder finder;
   private final CommitList own;
   private final BlockCache shared;
   private final long lastSeq;
@@ -39,8 +39,10 @@ final class BlockSource {
    *
    * @param lastSeq the newest log entry that {@code overlay} certainly shows
    */
-  BlockSource(Overlay overlay, CommitList own, BlockCache shared, long lastSeq) {
+  BlockSource(
+      Overlay overlay, BlockFinder finder, CommitList own, BlockCache shared, long lastSeq) {
     this.overlay = overlay;
+    this.finder = finder;
     this.own = own;
     this.shared = shared;
     this.lastSeq = lastSeq;
@@ -49,9 +51,8 @@ final class BlockSource {
   /** Reads the blocks of a log entry, which replace those of the previous call. */
   void prefetch(long seq) {
     prefetched.clear();
-    CommitPack pack = new LogReader(overlay.snapshot()).pack(seq).orElse(null);
-    for (int i = 0; pack != null && i < pack.size(); i++) {
-      prefetched.put(pack.cid(i), Bytes.wrap(pack.block(i)));
+    for (EncodedBlock block : finder.log().record(seq).map(LogRecord::blocks).orElse(List.of())) {
+      prefetched.put(block.cid(), Bytes.wrap(block.bytes()));
     }
   }
 
@@ -65,16 +66,16 @@ final class BlockSource {
     }
     BlockCache.Stored stored = near.get(cid);
     if (stored == null) {
-      byte[] pointer = overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(cid));
-      if (pointer == null) {
-        byte[] kept = overlay.getUntracked(ColumnFamilies.PENDING, BlockLocation.key(cid));
-        byte[] found = kept == null ? own.block(cid) : kept;
-        return found == null ? null : Bytes.wrap(found);
+      byte[] uncommitted = own.block(cid);
+      if (uncommitted != null) {
+        return Bytes.wrap(uncommitted);
       }
-      stored = stored(cid, BlockLocation.decode(pointer));
-      if (stored == null) {
-        return null;
-      }
+      stored = stored(cid);
+    }
+    if (stored == null) {
+      byte[] kept =
+          overlay.getUntracked(ColumnFamilies.PENDING, overlay.snapshot().mask().key(cid));
+      return kept == null ? null : Bytes.wrap(kept);
     }
     if (stored.seq() < LogKeys.PROVISIONAL) {
       shared.put(cid, stored);
@@ -82,24 +83,17 @@ final class BlockSource {
     return stored.bytes();
   }
 
-  private BlockCache.@Nullable Stored stored(Cid cid, BlockLocation location) {
-    byte[] entry = overlay.getUntracked(LogKeys.ENTRIES, LogKeys.seq(location.seq()));
-    if (entry == null) {
+  private BlockCache.@Nullable Stored stored(Cid cid) {
+    LogRecord record = finder.record(cid);
+    EncodedBlock found = record == null ? null : record.block(cid);
+    if (record == null || found == null) {
       return null;
     }
-    CommitPack pack = CommitPack.decode(entry);
-    if (!pack.holds(location.place(), cid)) {
-      throw new DefraException(ErrorCode.CORRUPT, "a stored block is damaged", "CID", cid);
-    }
-    if (pack.size() <= BLOCKS_MAX) {
-      for (int i = 0; i < pack.size(); i++) {
-        near.put(pack.cid(i), stored(pack, i, location.seq()));
+    if (record.blocks().size() <= BLOCKS_MAX) {
+      for (EncodedBlock block : record.blocks()) {
+        near.put(block.cid(), new BlockCache.Stored(record.seq(), Bytes.wrap(block.bytes())));
       }
     }
-    return stored(pack, location.place(), location.seq());
-  }
-
-  private static BlockCache.Stored stored(CommitPack pack, int index, long seq) {
-    return new BlockCache.Stored(seq, Bytes.wrap(pack.block(index)));
+    return new BlockCache.Stored(record.seq(), Bytes.wrap(found.bytes()));
   }
 }

@@ -8,14 +8,14 @@ import io.defradb.db.apply.CommitList;
 import io.defradb.db.apply.HeadList;
 import io.defradb.db.catalog.CatalogStore;
 import io.defradb.db.catalog.TransactionCatalog;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.Head;
 import io.defradb.db.keys.RecordView;
+import io.defradb.db.location.BlockFinder;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
+import io.defradb.db.log.LogKeys;
 import io.defradb.db.marker.Markers;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
 public final class StoreCommits implements CommitReader {
   private final Overlay overlay;
   private final TransactionCatalog catalog;
+  private final BlockFinder finder;
   private final BlockSource blocks;
 
   /**
@@ -49,12 +50,14 @@ public final class StoreCommits implements CommitReader {
   public StoreCommits(
       Overlay overlay,
       TransactionCatalog catalog,
+      BlockFinder finder,
       CommitList own,
       BlockCache recent,
       long lastSeq) {
     this.overlay = overlay;
     this.catalog = catalog;
-    this.blocks = new BlockSource(overlay, own, recent, lastSeq);
+    this.finder = finder;
+    this.blocks = new BlockSource(overlay, finder, own, recent, lastSeq);
   }
 
   @Override
@@ -69,12 +72,7 @@ public final class StoreCommits implements CommitReader {
 
   @Override
   public Optional<LogEntry> entry(Cid cid) {
-    byte[] pointer = overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(cid));
-    if (pointer == null) {
-      return Optional.empty();
-    }
-    BlockLocation location = BlockLocation.decode(pointer);
-    return new LogReader(overlay.snapshot()).entryOf(location.seq(), location.place());
+    return Optional.ofNullable(finder.entry(cid)).filter(it -> it.seq() < LogKeys.PROVISIONAL);
   }
 
   @Override
@@ -145,7 +143,7 @@ public final class StoreCommits implements CommitReader {
   }
 
   private DocumentHeads heads(DocId docId, String collectionId, byte[] encoded) {
-    DocumentRecord record = DocumentRecord.decode(encoded);
+    DocumentRecord record = DocumentRecord.decode(encoded, docId, catalog);
     List<CollectionVersion> versions = catalog.state().versionsOf(collectionId);
     List<FieldHeads> fields = new ArrayList<>();
     record
@@ -186,7 +184,7 @@ public final class StoreCommits implements CommitReader {
     if (stored == null) {
       return Optional.empty();
     }
-    DocumentRecord record = DocumentRecord.decode(stored);
+    DocumentRecord record = DocumentRecord.decodeValues(stored);
     long height = record.heads().stream().mapToLong(Head::height).max().orElse(0);
     return Optional.of(new Tip(cids(record.heads()), height, record.lastSeq()));
   }

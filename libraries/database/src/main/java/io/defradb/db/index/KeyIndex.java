@@ -136,7 +136,7 @@ public final class KeyIndex {
   static @Nullable Map<String, Bytes> values(CollectionVersion version, byte @Nullable [] record) {
     return record == null || RecordView.isDeleted(record)
         ? null
-        : StoredFields.values(version, DocumentRecord.decode(record));
+        : StoredFields.values(version, DocumentRecord.decodeValues(record));
   }
 
   private static boolean hasOwnKey(

@@ -13,9 +13,13 @@ public final class ColumnFamilies {
   /** Document records by collection and DocID. */
   public static final ColumnFamily STATE = new ColumnFamily("state", 1, ColumnFamily.Access.SCAN);
 
-  /** Block locations by digest of the CID; {@code db.location} has the newest ones. */
+  /** The index of blocks of store formats 1 and 2. It is empty once it is converted. */
   public static final ColumnFamily CID =
-      new ColumnFamily("cid", 2, ColumnFamily.Access.KEPT).unencrypted();
+      new ColumnFamily("cid", 2, ColumnFamily.Access.RETIRED).unencrypted();
+
+  /** The pages of the index of blocks; see {@code db.location}. */
+  public static final ColumnFamily BLOCK_INDEX =
+      new ColumnFamily("block_index", 9, ColumnFamily.Access.DERIVED);
 
   /** Encryption blocks by digest of the CID. They are never sent with a DAG. */
   public static final ColumnFamily ENCRYPTION =
@@ -31,13 +35,22 @@ public final class ColumnFamilies {
   /** Node-local data, see {@link io.defradb.db.LocalState}. */
   public static final ColumnFamily LOCAL = new ColumnFamily("local", 7, ColumnFamily.Access.SCAN);
 
-  /** Blocks by digest of the CID that wait for other blocks or a key before they can be applied. */
+  /** Blocks that wait for other blocks or a key, by {@link io.defradb.storage.DigestMask#key}. */
   public static final ColumnFamily PENDING =
       new ColumnFamily("pending", 8, ColumnFamily.Access.POINT);
 
   public static final List<ColumnFamily> ALL =
       List.of(
-          STATE, CID, ENCRYPTION, SYSTEM, INDEX, LOCAL, PENDING, LogKeys.ENTRIES, LogKeys.IMAGES);
+          STATE,
+          CID,
+          ENCRYPTION,
+          SYSTEM,
+          INDEX,
+          LOCAL,
+          PENDING,
+          LogKeys.ENTRIES,
+          LogKeys.IMAGES,
+          BLOCK_INDEX);
 
   private ColumnFamilies() {}
 }

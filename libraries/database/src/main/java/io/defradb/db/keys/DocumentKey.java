@@ -1,5 +1,6 @@
 package io.defradb.db.keys;
 
+import io.defradb.db.log.Uuids;
 import io.defradb.document.DocId;
 import io.defradb.storage.KeyRange;
 import java.nio.ByteBuffer;
@@ -18,19 +19,9 @@ import org.jspecify.annotations.Nullable;
  * The keys have the same order as the texts of the DocIDs.
  */
 public final class DocumentKey {
-  private static final String PREFIX = "bae-";
-  private static final int TEXT_CHARS = 40;
-  public static final int UUID_BYTES = 16;
+  public static final int UUID_BYTES = Uuids.BYTES;
+  private static final String PREFIX = Uuids.PREFIX;
   private static final int BYTES = 4 + UUID_BYTES;
-
-  /** The values of lower-case hexadecimal digits. Comparisons of random digits are much slower. */
-  private static final int[] DIGITS = new int[128];
-
-  static {
-    for (int c = 0; c < DIGITS.length; c++) {
-      DIGITS[c] = "0123456789abcdef".indexOf(c);
-    }
-  }
 
   private DocumentKey() {}
 
@@ -42,29 +33,7 @@ public final class DocumentKey {
 
   /** Returns the 16 bytes of a DocID, or {@code null} if it is not in canonical form. */
   public static byte @Nullable [] uuid(DocId docId) {
-    String text = docId.text();
-    if (text.length() != TEXT_CHARS || !text.startsWith(PREFIX)) {
-      return null;
-    }
-    byte[] uuid = new byte[UUID_BYTES];
-    int at = 0;
-    for (int i = PREFIX.length(); i < TEXT_CHARS; i++) {
-      boolean isDash = i == 12 || i == 17 || i == 22 || i == 27;
-      char c = text.charAt(i);
-      if (isDash) {
-        if (c != '-') {
-          return null;
-        }
-        continue;
-      }
-      int digit = c < DIGITS.length ? DIGITS[c] : -1;
-      if (digit < 0) {
-        return null;
-      }
-      uuid[at >> 1] = (byte) (uuid[at >> 1] << 4 | digit);
-      at++;
-    }
-    return uuid;
+    return Uuids.of(docId);
   }
 
   public static KeyRange range(int collection) {
@@ -106,12 +75,11 @@ public final class DocumentKey {
   }
 
   public static DocId docId(byte[] bytes, int offset) {
-    ByteBuffer uuid = ByteBuffer.wrap(bytes, offset, UUID_BYTES);
-    return docId(new UUID(uuid.getLong(), uuid.getLong()));
+    return Uuids.docId(bytes, offset);
   }
 
   public static DocId docId(UUID uuid) {
-    return new DocId(PREFIX + uuid);
+    return Uuids.docId(uuid);
   }
 
   /** Returns the prefix of all document keys of a collection; it is not a key itself. */

@@ -1,6 +1,8 @@
 package io.defradb.db.keys;
 
 import io.defradb.crdt.DocumentStatus;
+import io.defradb.dag.Block;
+import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The current state of one document as stored in the key-value store: its field values, deletion
@@ -18,16 +21,18 @@ import java.util.TreeMap;
  * writes only this record.
  *
  * <pre>
- * 01 | status | lastSeq u64be | schema version varint | fields varint
+ * 02 | status | lastSeq u64be | schema version varint | fields varint
  *    | per field: number varint, priority varint, length varint, value CBOR
  *    | heads of the composite: count varint, (digest 32, height varint)*
- *    | per field: count varint, (digest 32, height varint)*
+ *    | per field: 2 * count varint, (digest 32, height varint)*
+ *      or 2 * version + 1 varint, for an {@link ImpliedHead}
  * </pre>
  *
+ * A record of store format 1 or 2 begins with 01, and has the plain count of each field's heads.
  * Values come before heads, so that a scan can stop reading early. Mutable and not thread-safe.
  */
 public final class DocumentRecord {
-  static final int VERSION = 1;
+  private static final int VERSION = 2;
   static final int STATUS_AT = 1;
   static final int SEQ_AT = 2;
   static final int VARIABLE_AT = SEQ_AT + Long.BYTES;
@@ -39,7 +44,7 @@ public final class DocumentRecord {
    */
   public record Field(Bytes value, long priority, List<Head> heads) {
     public Field {
-      heads = List.copyOf(heads);
+      heads = heads instanceof ImpliedHead ? heads : List.copyOf(heads);
     }
   }
 
@@ -48,13 +53,16 @@ public final class DocumentRecord {
   private int schemaVersion;
   private List<Head> heads;
   private final SortedMap<Integer, Field> fields;
+  private final ImpliedHead.@Nullable Context context;
 
   private DocumentRecord(
+      ImpliedHead.@Nullable Context context,
       DocumentStatus status,
       long lastSeq,
       int schemaVersion,
       List<Head> heads,
       SortedMap<Integer, Field> fields) {
+    this.context = context;
     this.status = status;
     this.lastSeq = lastSeq;
     this.schemaVersion = schemaVersion;
@@ -62,12 +70,29 @@ public final class DocumentRecord {
     this.fields = fields;
   }
 
+  /** Creates an empty record that is not meant to be stored, and has all heads in full. */
   public static DocumentRecord create() {
-    return new DocumentRecord(DocumentStatus.ACTIVE, 0, 0, List.of(), new TreeMap<>());
+    return new DocumentRecord(null, DocumentStatus.ACTIVE, 0, 0, List.of(), new TreeMap<>());
   }
 
-  public static DocumentRecord decode(byte[] bytes) {
-    if (bytes.length < VARIABLE_AT || bytes[0] != VERSION) {
+  /** Creates the empty record of a document with a canonical DocID. */
+  public static DocumentRecord create(DocId docId, VersionNumbers versions) {
+    var context = new ImpliedHead.Context(docId, versions);
+    return new DocumentRecord(context, DocumentStatus.ACTIVE, 0, 0, List.of(), new TreeMap<>());
+  }
+
+  /** Decodes a record whose fields must not be asked for their heads. Throws CORRUPT. */
+  public static DocumentRecord decodeValues(byte[] bytes) {
+    return decode(bytes, null);
+  }
+
+  /** Decodes the record of a document with a canonical DocID. Throws CORRUPT. */
+  public static DocumentRecord decode(byte[] bytes, DocId docId, VersionNumbers versions) {
+    return decode(bytes, new ImpliedHead.Context(docId, versions));
+  }
+
+  private static DocumentRecord decode(byte[] bytes, ImpliedHead.@Nullable Context context) {
+    if (bytes.length < VARIABLE_AT || bytes[0] < 1 || bytes[0] > VERSION) {
       throw new DefraException(ErrorCode.CORRUPT, "a stored document is damaged");
     }
     var in = new Varints.In(bytes, VARIABLE_AT);
@@ -81,12 +106,18 @@ public final class DocumentRecord {
       priorities.add(in.varint());
       values.add(Bytes.wrap(in.bytes(in.small())));
     }
-    List<Head> heads = heads(in);
+    List<Head> heads = heads(in, in.small());
     SortedMap<Integer, Field> fields = new TreeMap<>();
     for (int i = 0; i < count; i++) {
-      fields.put(numbers.get(i), new Field(values.get(i), priorities.get(i), heads(in)));
+      int form = bytes[0] == VERSION ? in.small() : 2 * in.small();
+      List<Head> own =
+          form % 2 == 0
+              ? heads(in, form / 2)
+              : new ImpliedHead(context, form / 2, numbers.get(i), values.get(i));
+      fields.put(numbers.get(i), new Field(values.get(i), priorities.get(i), own));
     }
     return new DocumentRecord(
+        context,
         DocumentStatus.values()[bytes[STATUS_AT]],
         ByteBuffer.wrap(bytes).getLong(SEQ_AT),
         schemaVersion,
@@ -94,8 +125,7 @@ public final class DocumentRecord {
         fields);
   }
 
-  private static List<Head> heads(Varints.In in) {
-    int count = in.small();
+  private static List<Head> heads(Varints.In in, int count) {
     List<Head> heads = new ArrayList<>(Math.min(count, 16));
     for (int i = 0; i < count; i++) {
       Bytes digest = Bytes.wrap(in.bytes(Cid.DIGEST_BYTES));
@@ -116,18 +146,39 @@ public final class DocumentRecord {
           .varint(value.length)
           .bytes(value);
     }
-    write(out, heads);
-    fields.values().forEach(field -> write(out, field.heads()));
+    write(out.varint(heads.size()), heads);
+    fields.forEach(
+        (number, field) -> {
+          if (field.heads() instanceof ImpliedHead implied
+              && implied.field == number
+              && implied.value.equals(field.value())) {
+            out.varint(2L * implied.version + 1);
+          } else {
+            write(out.varint(2L * field.heads().size()), field.heads());
+          }
+        });
     byte[] bytes = out.toBytes();
     putSeq(bytes, lastSeq);
     return bytes;
   }
 
   private static void write(Varints.Out out, List<Head> heads) {
-    out.varint(heads.size());
     for (Head head : heads) {
       out.bytes(head.cid().digest().unsafeArray()).varint(head.height());
     }
+  }
+
+  public DocumentRecord copy() {
+    return new DocumentRecord(
+        context, status, lastSeq, schemaVersion, heads, new TreeMap<>(fields));
+  }
+
+  /**
+   * Returns the heads of a field after its first block in a form that needs no digest, or {@code
+   * null} if the block cannot be computed from its value.
+   */
+  public @Nullable List<Head> impliedHeads(int number, Cid cid, Block block) {
+    return context == null ? null : ImpliedHead.of(context, number, cid, block);
   }
 
   /** Sets the sequence number of the latest log entry in an encoded record. */

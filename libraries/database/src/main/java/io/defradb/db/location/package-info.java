@@ -1,7 +1,7 @@
 /**
- * The index from a block's CID to its location in the node's change log. The newest locations are
- * in memory, the others in a column family that is written in bulk. The entry point is {@link
- * io.defradb.db.location.BlockLocationIndex}. This package must not know the content of blocks.
+ * The index from a block's CID to the record of the log that stores it. The entry points are {@link
+ * io.defradb.db.location.BlockIndex} for writers and {@link io.defradb.db.location.BlockFinder} for
+ * readers. The format is in {@code docs/formats/block-index.md}.
  */
 @NullMarked
 package io.defradb.db.location;

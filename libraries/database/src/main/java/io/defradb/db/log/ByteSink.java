@@ -39,6 +39,11 @@ public final class ByteSink {
     return this;
   }
 
+  /** Writes a number that can be negative, in zigzag encoding. */
+  ByteSink signed(long value) {
+    return varint(value << 1 ^ value >> (Long.SIZE - 1));
+  }
+
   /** Writes the text after its length. */
   public ByteSink text(String text) {
     return prefixed(text.getBytes(StandardCharsets.UTF_8));
@@ -78,7 +83,7 @@ public final class ByteSink {
     return this;
   }
 
-  private void ensure(int more) {
+  void ensure(int more) {
     if (bytes.length - length < more) {
       bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
     }
@@ -88,11 +93,9 @@ public final class ByteSink {
     return length;
   }
 
-  /** Appends the content of another buffer as an LZ4 block. */
-  ByteSink compressed(ByteSink plain, Lz4Writer writer) {
-    ensure(Lz4Writer.lengthMax(plain.length));
-    length = writer.write(plain.bytes, plain.length, bytes, length);
-    return this;
+  /** Returns the buffer, of which {@link #length} bytes are written. */
+  byte[] array() {
+    return bytes;
   }
 
   public byte[] toBytes() {

@@ -26,7 +26,7 @@ public final class ByteSource {
     this(bytes, 0, bytes.length);
   }
 
-  private ByteSource(byte[] bytes, int from, int end) {
+  ByteSource(byte[] bytes, int from, int end) {
     this.bytes = bytes;
     this.at = from;
     this.end = end;
@@ -45,6 +45,22 @@ public final class ByteSource {
 
   int at() {
     return at;
+  }
+
+  byte[] array() {
+    return bytes;
+  }
+
+  byte[] raw(int count) {
+    require(count);
+    at += count;
+    return Arrays.copyOfRange(bytes, at - count, at);
+  }
+
+  /** Reads what {@link ByteSink#signed} has written. */
+  long signed() {
+    long value = varint();
+    return value >>> 1 ^ -(value & 1);
   }
 
   int left() {
@@ -124,7 +140,11 @@ public final class ByteSource {
   public Cid cid() {
     require(CID_BYTES);
     at += CID_BYTES;
-    return Cid.fromBytes(Arrays.copyOfRange(bytes, at - CID_BYTES, at));
+    try {
+      return Cid.fromBytes(Arrays.copyOfRange(bytes, at - CID_BYTES, at));
+    } catch (DefraException malformed) {
+      throw corrupt(malformed);
+    }
   }
 
   public <E> E oneOf(E[] values) {

@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes and decodes the entries of the node's change log and their before and after images of
- * documents. {@code docs/formats/log.md} shows the format. A CID is stored as its 36 bytes, a text
- * as varint length and UTF-8.
+ * Encodes and decodes the images of documents, and the parts of log entries that all store formats
+ * share. It also decodes the entries of formats 1 and 2. See {@code docs/formats/log.md}.
  */
 public final class LogCodec {
   private static final int VERSION = 1;
@@ -36,46 +37,7 @@ public final class LogCodec {
 
   private LogCodec() {}
 
-  /** Encodes an entry without {@code seq}, which is its key. */
-  static byte[] encode(LogEntry entry) {
-    var out = new ByteSink();
-    out.octet(VERSION).octet(entry.kind().ordinal()).octet(entry.op().ordinal());
-    out.octet(
-        (entry.cid() == null ? 0 : HAS_CID)
-            | (entry.docId() == null ? 0 : HAS_DOC_ID)
-            | (entry.signer() == null ? 0 : HAS_SIGNER)
-            | (entry.conflicts().isEmpty() ? 0 : HAS_CONFLICTS)
-            | (entry.user() == null ? 0 : HAS_USER)
-            | (entry.isDeleted() ? IS_DELETED : 0)
-            | (entry.isWaitingForKey() ? IS_WAITING : 0));
-    out.varint(entry.txnIndex()).varint(entry.txnSize());
-    Instant time = entry.time();
-    out.varint(time.getEpochSecond()).varint(time.getNano());
-    writeOrigin(out, entry.origin());
-    out.text(entry.schemaVersionId()).varint(entry.height());
-    if (entry.cid() != null) {
-      out.cid(entry.cid());
-    }
-    if (entry.docId() != null) {
-      out.text(entry.docId().text());
-    }
-    if (entry.signer() != null) {
-      out.text(entry.signer());
-    }
-    out.varint(entry.heads().size());
-    entry.heads().forEach(out::cid);
-    out.varint(entry.fields().size());
-    entry.fields().forEach(out::text);
-    if (!entry.conflicts().isEmpty()) {
-      writeConflicts(out, entry.conflicts());
-    }
-    if (entry.user() != null) {
-      out.text(entry.user());
-    }
-    return out.toBytes();
-  }
-
-  /** Decodes an entry. Throws CORRUPT. */
+  /** Decodes an entry of a {@link CommitPack}. Throws CORRUPT. */
   static LogEntry decode(long seq, ByteSource in) {
     if (in.octet() != VERSION) {
       throw ByteSource.corrupt(null);
@@ -86,7 +48,7 @@ public final class LogCodec {
     int txnIndex = in.small();
     int txnSize = in.small();
     Instant time = Instant.ofEpochSecond(in.varint(), in.small());
-    Origin origin = readOrigin(in);
+    Origin origin = readOrigin(in, ByteSource::text);
     String schemaVersionId = in.text();
     long height = in.varint();
     Cid cid = (flags & HAS_CID) == 0 ? null : in.cid();
@@ -105,7 +67,7 @@ public final class LogCodec {
       fields.add(in.text());
     }
     if ((flags & HAS_CONFLICTS) != 0) {
-      readConflicts(in, conflicts);
+      conflicts.addAll(readConflicts(in));
     }
     return new LogEntry(
         seq,
@@ -151,7 +113,7 @@ public final class LogCodec {
     return new LogImage(after, changed, (flags & COVERS_CREATE) != 0);
   }
 
-  private static void writeConflicts(ByteSink out, List<Conflict> conflicts) {
+  static void writeConflicts(ByteSink out, List<Conflict> conflicts) {
     out.varint(conflicts.size());
     for (Conflict conflict : conflicts) {
       out.text(conflict.field()).octet(conflict.isWon() ? 1 : 0);
@@ -159,27 +121,27 @@ public final class LogCodec {
     }
   }
 
-  private static void readConflicts(ByteSource in, List<Conflict> conflicts) {
-    for (int i = in.count(); i > 0; i--) {
-      conflicts.add(new Conflict(in.text(), in.octet() == 1, in.cid(), in.prefixed()));
-    }
+  static List<Conflict> readConflicts(ByteSource in) {
+    return in.list(any -> new Conflict(in.text(), in.octet() == 1, in.cid(), in.prefixed()));
   }
 
-  private static void writeOrigin(ByteSink out, Origin origin) {
+  static void writeOrigin(ByteSink out, Origin origin, Consumer<String> text) {
     if (origin instanceof Origin.Remote remote) {
-      out.octet(REMOTE).text(remote.peerId());
+      out.octet(REMOTE);
+      text.accept(remote.peerId());
     } else if (origin instanceof Origin.Ingest ingest) {
-      out.octet(INGEST).text(ingest.sink());
+      out.octet(INGEST);
+      text.accept(ingest.sink());
     } else {
       out.octet(LOCAL);
     }
   }
 
-  private static Origin readOrigin(ByteSource in) {
+  static Origin readOrigin(ByteSource in, Function<ByteSource, String> text) {
     return switch (in.octet()) {
       case LOCAL -> Origin.LOCAL;
-      case REMOTE -> new Origin.Remote(in.text());
-      case INGEST -> new Origin.Ingest(in.text());
+      case REMOTE -> new Origin.Remote(text.apply(in));
+      case INGEST -> new Origin.Ingest(text.apply(in));
       default -> throw ByteSource.corrupt(null);
     };
   }

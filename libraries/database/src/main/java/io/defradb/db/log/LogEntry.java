@@ -211,19 +211,28 @@ public record LogEntry(
 
   /** Returns a copy without the conflicts of some fields. */
   public LogEntry withoutConflicts(Set<String> omitted) {
-    return with(time, conflicts.stream().filter(it -> !omitted.contains(it.field())).toList());
+    return with(
+        txnIndex,
+        txnSize,
+        time,
+        conflicts.stream().filter(it -> !omitted.contains(it.field())).toList());
   }
 
   /** Returns a copy with another time. */
   public LogEntry at(Instant newTime) {
-    return with(newTime, conflicts);
+    return with(txnIndex, txnSize, newTime, conflicts);
   }
 
-  private LogEntry with(Instant newTime, List<Conflict> newConflicts) {
+  /** Returns a copy with a position in a transaction of some size. */
+  public LogEntry inTransaction(int index, int size) {
+    return with(index, size, time, conflicts);
+  }
+
+  private LogEntry with(int index, int size, Instant newTime, List<Conflict> newConflicts) {
     return new LogEntry(
         seq,
-        txnIndex,
-        txnSize,
+        index,
+        size,
         kind,
         op,
         cid,

@@ -1,7 +1,10 @@
 package io.defradb.db.log;
 
+import io.defradb.crdt.Delta;
+import io.defradb.dag.Block;
 import io.defradb.multiformats.Bytes;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -36,6 +39,46 @@ public record LogImage(
   public LogImage(
       @Nullable SortedMap<String, Bytes> after, @Nullable SortedMap<String, Bytes> changed) {
     this(after, changed, false);
+  }
+
+  /**
+   * Returns the image that a new document has if its values are those of its blocks.
+   *
+   * @param first the blocks of the commit that created it, if the image is that of the next commit
+   */
+  public static LogImage impliedBy(@Nullable List<Block> first, List<Block> last) {
+    SortedMap<String, Bytes> after = new TreeMap<>();
+    SortedMap<String, Bytes> changed = first == null ? null : new TreeMap<>();
+    if (first != null) {
+      apply(first, after, null);
+    }
+    apply(last, after, changed);
+    return new LogImage(after, changed, first != null);
+  }
+
+  private static void apply(
+      List<Block> blocks,
+      SortedMap<String, Bytes> values,
+      @Nullable SortedMap<String, Bytes> changed) {
+    for (Block block : blocks) {
+      if (block.delta() instanceof Delta.Lww register) {
+        set(register.fieldName(), register.data(), values, changed);
+      } else if (block.delta() instanceof Delta.Counter counter) {
+        set(counter.fieldName(), counter.data(), values, changed);
+      }
+    }
+  }
+
+  private static void set(
+      String name,
+      Bytes value,
+      SortedMap<String, Bytes> values,
+      @Nullable SortedMap<String, Bytes> changed) {
+    Bytes before = value.equals(CBOR_NULL) ? values.remove(name) : values.put(name, value);
+    Bytes old = before == null ? CBOR_NULL : before;
+    if (changed != null && !old.equals(value)) {
+      changed.put(name, old);
+    }
   }
 
   /** Returns the image of the preceding CREATE entry; empty if it is not covered by this one. */

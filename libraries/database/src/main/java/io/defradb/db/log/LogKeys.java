@@ -7,9 +7,8 @@ import java.nio.ByteBuffer;
  * Defines the column families and keys under which the node's change log is stored.
  *
  * <pre>
- * log        seq u64be -> entry and blocks, or two entries with theirs: seq is then the second's,
- *                         and the first's is not a key ({@link CommitPack})
- * log_image  seq u64be -> image; removed by age
+ * log        seq u64be -> a {@link Frame} with entries up to that number
+ * log_image  seq u64be -> image, unless its record implies it; removed by age
  * </pre>
  */
 public final class LogKeys {

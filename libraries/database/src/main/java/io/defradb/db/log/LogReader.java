@@ -5,6 +5,8 @@ import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,7 +21,12 @@ public final class LogReader {
   /** The tolerated time by which an entry of a concurrent transaction is newer than a later one. */
   private static final Duration DISORDER_MAX = Duration.ofSeconds(1);
 
+  private static final int CACHED_BYTES_MAX = 1 << 20;
+
   private final Snapshot snapshot;
+
+  /** The frame that was read last. The next request is usually for a neighbouring entry. */
+  private @Nullable Frame cached;
 
   public LogReader(Snapshot snapshot) {
     this.snapshot = snapshot;
@@ -34,20 +41,45 @@ public final class LogReader {
 
   /** Returns the lowest sequence number; 1 for an empty log. */
   public long oldestSeq() {
-    try (Entries entries = after(0)) {
-      LogEntry oldest = entries.next();
-      return oldest == null ? 1 : oldest.seq();
+    try (Records records = records(0)) {
+      LogRecord oldest = records.next();
+      return oldest == null ? 1 : oldest.firstSeq();
     }
   }
 
   public Optional<LogEntry> entry(long seq) {
-    List<LogEntry> found = entries(seq);
-    for (LogEntry entry : found.isEmpty() ? entries(seq + 1) : found) {
-      if (entry.seq() == seq) {
-        return Optional.of(entry);
-      }
+    return record(seq).map(record -> record.entries().get((int) (seq - record.firstSeq())));
+  }
+
+  /** Returns the record that has an entry; empty if the entry does not exist. */
+  public Optional<LogRecord> record(long seq) {
+    return frame(seq).map(frame -> frame.find(seq));
+  }
+
+  /** Returns the only frame that can have an entry. */
+  public Optional<Frame> frame(long seq) {
+    Frame last = cached;
+    if (last != null && last.records().get(0).firstSeq() <= seq && seq <= last.key()) {
+      return Optional.of(last);
     }
-    return Optional.empty();
+    if (seq < 1 || seq > Long.MAX_VALUE - Frame.SPAN_MAX) {
+      return Optional.empty();
+    }
+    var range = new KeyRange(LogKeys.seq(seq), LogKeys.seq(seq + Frame.SPAN_MAX));
+    try (Cursor cursor = snapshot.cursor(LogKeys.ENTRIES, range, false)) {
+      return cursor.next() ? Optional.of(decode(cursor)) : Optional.empty();
+    }
+  }
+
+  private Frame decode(Cursor cursor) {
+    long key = LogKeys.seq(cursor.key());
+    Frame last = cached;
+    if (last != null && last.key() == key) {
+      return last;
+    }
+    Frame frame = Frame.decode(key, cursor.value());
+    cached = frame.plainBytes() <= CACHED_BYTES_MAX ? frame : null;
+    return frame;
   }
 
   /**
@@ -64,49 +96,40 @@ public final class LogReader {
   /** Returns the earliest time of a removed entry; empty if the clock was set back around it. */
   private Optional<Instant> earliestTime(long seq) {
     return previous(seq)
-        .map(entry -> entry.time().minus(DISORDER_MAX))
+        .map(record -> record.entries().get(record.entries().size() - 1).time().minus(DISORDER_MAX))
         .filter(earliest -> next(seq).filter(it -> it.time().isBefore(earliest)).isEmpty());
   }
 
-  private Optional<LogEntry> previous(long seq) {
-    var earlier = new KeyRange(LogKeys.seq(0), LogKeys.seq(seq));
-    try (Cursor cursor = snapshot.cursor(LogKeys.ENTRIES, earlier, true)) {
-      return cursor.next() ? entry(LogKeys.seq(cursor.key())) : Optional.empty();
-    }
+  private Optional<LogRecord> previous(long seq) {
+    return frame(seq)
+        .flatMap(frame -> lastBefore(frame, seq))
+        .or(
+            () -> {
+              var earlier = new KeyRange(LogKeys.seq(0), LogKeys.seq(seq));
+              try (Cursor cursor = snapshot.cursor(LogKeys.ENTRIES, earlier, true)) {
+                return cursor.next() ? lastBefore(decode(cursor), seq) : Optional.empty();
+              }
+            });
   }
 
-  private List<LogEntry> entries(long seq) {
-    byte[] value = snapshot.get(LogKeys.ENTRIES, LogKeys.seq(seq));
-    return value == null ? List.of() : CommitPack.entries(seq, value);
-  }
-
-  /**
-   * Returns the entry that a block belongs to; empty if it does not exist.
-   *
-   * @param seq the number under which the block is stored
-   * @param place the block's position in that stored value
-   */
-  public Optional<LogEntry> entryOf(long seq, int place) {
-    byte[] value = snapshot.get(LogKeys.ENTRIES, LogKeys.seq(seq));
-    return value == null ? Optional.empty() : Optional.of(CommitPack.entryOf(seq, place, value));
-  }
-
-  /**
-   * Returns the blocks of an entry, together with those of an entry that shares its stored value;
-   * empty if the entry does not exist.
-   */
-  public Optional<CommitPack> pack(long seq) {
-    return stored(seq).or(() -> stored(seq + 1).filter(pack -> pack.entryCount() > 1));
-  }
-
-  private Optional<CommitPack> stored(long seq) {
-    byte[] value = snapshot.get(LogKeys.ENTRIES, LogKeys.seq(seq));
-    return value == null ? Optional.empty() : Optional.of(CommitPack.decode(value));
+  private static Optional<LogRecord> lastBefore(Frame frame, long seq) {
+    return frame.records().stream().filter(it -> it.seq() < seq).reduce((older, newer) -> newer);
   }
 
   /** Returns an entry's image; empty if it was removed, or if the entry is not about a document. */
   public Optional<LogImage> image(long seq) {
-    return storedImage(seq).or(() -> storedImage(seq + 1).flatMap(LogImage::ofCreate));
+    return impliedImage(seq)
+        .or(() -> storedImage(seq))
+        .or(() -> storedImage(seq + 1).flatMap(LogImage::ofCreate));
+  }
+
+  private Optional<LogImage> impliedImage(long seq) {
+    return record(seq)
+        .flatMap(
+            record ->
+                seq == record.seq()
+                    ? record.impliedImage()
+                    : record.impliedImage().flatMap(LogImage::ofCreate));
   }
 
   private Optional<LogImage> storedImage(long seq) {
@@ -116,12 +139,12 @@ public final class LogReader {
 
   /** Returns the entries with higher numbers, in order. Close the result. */
   public Entries after(long seq) {
-    return new Entries(valuesAfter(seq), seq);
+    return new Entries(records(seq), seq);
   }
 
-  /** Returns the stored values with higher numbers; see {@link CommitPack}. Close the result. */
-  public Cursor valuesAfter(long seq) {
-    return snapshot.cursor(LogKeys.ENTRIES, new KeyRange(LogKeys.seq(seq + 1), null), false);
+  /** Returns the records with higher numbers, in order. Close the result. */
+  public Records records(long afterSeq) {
+    return new Records(afterSeq);
   }
 
   /** Returns the first entry with a higher number. */
@@ -159,6 +182,10 @@ public final class LogReader {
         close();
         return image(seq);
       }
+      return impliedImage(seq).or(() -> advanceTo(seq));
+    }
+
+    private Optional<LogImage> advanceTo(long seq) {
       Cursor images = cursor;
       if (images == null) {
         images = snapshot.cursor(LogKeys.IMAGES, new KeyRange(LogKeys.seq(seq), null), false);
@@ -184,14 +211,54 @@ public final class LogReader {
     }
   }
 
+  /** Iterates over records, or over their frames. */
+  public final class Records implements AutoCloseable {
+    private final Cursor cursor;
+    private final long after;
+    private Iterator<LogRecord> rest = Collections.emptyIterator();
+
+    private Records(long after) {
+      this.cursor =
+          snapshot.cursor(LogKeys.ENTRIES, new KeyRange(LogKeys.seq(after + 1), null), false);
+      this.after = after;
+    }
+
+    /** Returns the next record, or {@code null} at the end. */
+    public @Nullable LogRecord next() {
+      while (true) {
+        while (rest.hasNext()) {
+          LogRecord record = rest.next();
+          if (record.seq() > after) {
+            return record;
+          }
+        }
+        Frame frame = nextFrame();
+        if (frame == null) {
+          return null;
+        }
+        rest = frame.records().iterator();
+      }
+    }
+
+    /** Returns the next frame, or {@code null} at the end. The first can have earlier records. */
+    public @Nullable Frame nextFrame() {
+      return cursor.next() ? decode(cursor) : null;
+    }
+
+    @Override
+    public void close() {
+      cursor.close();
+    }
+  }
+
   /** Iterates over log entries. */
   public static final class Entries implements AutoCloseable {
-    private final Cursor cursor;
+    private final Records records;
     private final long after;
     private @Nullable LogEntry second;
 
-    private Entries(Cursor cursor, long after) {
-      this.cursor = cursor;
+    private Entries(Records records, long after) {
+      this.records = records;
       this.after = after;
     }
 
@@ -203,11 +270,12 @@ public final class LogReader {
     /** Returns the next entry, or {@code null} at the end. */
     public @Nullable LogEntry next() {
       LogEntry next = second;
-      if (next != null || !cursor.next()) {
-        second = null;
+      second = null;
+      LogRecord record = next == null ? records.next() : null;
+      if (record == null) {
         return next;
       }
-      List<LogEntry> entries = CommitPack.entries(LogKeys.seq(cursor.key()), cursor.value());
+      List<LogEntry> entries = record.entries();
       LogEntry first = entries.get(0);
       LogEntry last = entries.get(entries.size() - 1);
       if (first.seq() == last.seq() || first.seq() <= after) {
@@ -219,7 +287,7 @@ public final class LogReader {
 
     @Override
     public void close() {
-      cursor.close();
+      records.close();
     }
   }
 }

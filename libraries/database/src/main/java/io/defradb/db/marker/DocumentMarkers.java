@@ -9,9 +9,11 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
 import io.defradb.storage.Cursor;
+import io.defradb.storage.DigestMask;
 import io.defradb.storage.KeyRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,7 @@ public final class DocumentMarkers {
   /** The fingerprint's value for a block within the horizon that a keeper has found to be new. */
   public static final long NEW = 0;
 
-  private static final int FINGERPRINT_BYTES = 16;
+  static final int FINGERPRINT_BYTES = 16;
 
   private final Overlay overlay;
   private final String collectionId;
@@ -85,11 +87,14 @@ public final class DocumentMarkers {
 
   public @Nullable Eviction eviction() {
     byte[] stored = overlay.get(ColumnFamilies.INDEX, MarkerIndex.EVICTION.key(shortId, uuid));
-    return stored == null ? null : Eviction.decode(stored);
+    return stored == null ? null : Eviction.decode(stored, overlay.snapshot().mask());
   }
 
   public void put(Eviction eviction) {
-    overlay.put(ColumnFamilies.INDEX, MarkerIndex.EVICTION.key(shortId, uuid), eviction.encode());
+    overlay.put(
+        ColumnFamilies.INDEX,
+        MarkerIndex.EVICTION.key(shortId, uuid),
+        eviction.encode(overlay.snapshot().mask()));
   }
 
   public void put(HistoryCut cut) {
@@ -125,15 +130,23 @@ public final class DocumentMarkers {
 
   /** Returns the height of a cut block, {@link #NEW} or {@link #NONE}. */
   public long fingerprint(Cid block) {
-    return readNumber(fingerprintKey(block));
+    DigestMask mask = overlay.snapshot().mask();
+    long height = readNumber(fingerprintKey(block, mask));
+    return height == NONE && mask.isHiding()
+        ? readNumber(fingerprintKey(block, DigestMask.NONE))
+        : height;
   }
 
   public void putFingerprint(Cid block, long height) {
-    putNumber(fingerprintKey(block), height);
+    putNumber(fingerprintKey(block, overlay.snapshot().mask()), height);
   }
 
   public void deleteFingerprint(Cid block) {
-    overlay.delete(ColumnFamilies.INDEX, fingerprintKey(block));
+    overlay.delete(ColumnFamilies.INDEX, fingerprintKey(block, overlay.snapshot().mask()));
+    byte[] unconverted = fingerprintKey(block, DigestMask.NONE);
+    if (overlay.get(ColumnFamilies.INDEX, unconverted) != null) { // a deletion stores its key
+      overlay.delete(ColumnFamilies.INDEX, unconverted);
+    }
   }
 
   /** Deletes the fingerprints with some values. */
@@ -154,13 +167,12 @@ public final class DocumentMarkers {
     return KeyRange.prefix(MarkerIndex.FINGERPRINT.key(shortId, uuid));
   }
 
-  private byte[] fingerprintKey(Cid block) {
+  /** Returns a key. It is not hidden in a store of format 2 that is still being converted. */
+  private byte[] fingerprintKey(Cid block, DigestMask mask) {
+    byte[] fingerprint = mask.key(Arrays.copyOf(block.digest().unsafeArray(), FINGERPRINT_BYTES));
     return MarkerIndex.FINGERPRINT.key(
         shortId,
-        ByteBuffer.allocate(uuid.length + FINGERPRINT_BYTES)
-            .put(uuid)
-            .put(block.digest().unsafeArray(), 0, FINGERPRINT_BYTES)
-            .array());
+        ByteBuffer.allocate(uuid.length + fingerprint.length).put(uuid).put(fingerprint).array());
   }
 
   private long readNumber(byte[] key) {

@@ -3,6 +3,7 @@ package io.defradb.db.marker;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Cid;
+import io.defradb.storage.DigestMask;
 import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
@@ -92,6 +93,9 @@ public record Eviction(
 
   private static final int ANCESTORS_MAX = 16_384;
 
+  /** Added to the stored state if the digests are hidden. */
+  private static final int HIDDEN = 0x80;
+
   /** Returns the stored size in units of {@link #UNIT_BYTES}. A CID takes half a unit. */
   public int units() {
     return 1 + (heads.size() + ancestors.size()) / 2;
@@ -165,13 +169,13 @@ public record Eviction(
     return withAncestors(parts).withState(State.RETURNING_IN_PARTS);
   }
 
-  byte[] encode() {
+  byte[] encode(DigestMask mask) {
     boolean isInParts = state == State.RETURNING_IN_PARTS;
     var out =
         new ByteSink()
-            .octet((isInParts ? State.RETURNING : state).ordinal())
-            .cids(heads)
-            .cids(ancestors)
+            .octet((isInParts ? State.RETURNING : state).ordinal() | (mask.isHiding() ? HIDDEN : 0))
+            .cids(heads.stream().map(mask::hide).toList())
+            .cids(ancestors.stream().map(mask::hide).toList())
             .varint(seq)
             .varint(epochSecond)
             .bool(isPermanent)
@@ -186,14 +190,23 @@ public record Eviction(
     return (hasStatus ? out.octet(status.ordinal()) : out).toBytes();
   }
 
+  static boolean isHidden(byte[] stored) {
+    return (stored[0] & HIDDEN) != 0;
+  }
+
   /** Decodes a stored marker. Throws CORRUPT. */
-  public static Eviction decode(byte[] stored) {
+  public static Eviction decode(byte[] stored, DigestMask ofStore) {
     var in = new ByteSource(stored);
+    int state = in.octet() & ~HIDDEN;
+    if (state >= State.values().length) {
+      throw ByteSource.corrupt(null);
+    }
+    DigestMask mask = isHidden(stored) ? ofStore : DigestMask.NONE;
     var marker =
         new Eviction(
-            in.oneOf(State.values()),
-            in.cids(),
-            in.cids(),
+            State.values()[state],
+            in.list(each -> mask.reveal(each.cid())),
+            in.list(each -> mask.reveal(each.cid())),
             in.varint(),
             in.varint(),
             in.bool(),

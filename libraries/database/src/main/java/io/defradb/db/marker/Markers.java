@@ -7,10 +7,12 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
 import io.defradb.storage.Cursor;
+import io.defradb.storage.DigestMask;
 import io.defradb.storage.KeyRange;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
@@ -94,7 +96,7 @@ public final class Markers {
   public boolean hasEvicted(String collectionId) {
     try (Cursor markers = evictions(collectionId, DocumentKey.docId(new UUID(0, 0)), null)) {
       while (markers.next()) {
-        if (!Eviction.decode(markers.value()).heads().isEmpty()) { // a truncation leaves no heads
+        if (!decode(markers.value()).heads().isEmpty()) { // a truncation leaves no heads
           return true;
         }
       }
@@ -116,6 +118,41 @@ public final class Markers {
         new KeyRange(
             index.key(shortId, uuid(from)),
             to == null ? index.range(shortId).to() : index.key(shortId, uuid(to))));
+  }
+
+  /** Decodes a value of {@link #evictions}. Throws CORRUPT. */
+  public Eviction decode(byte[] stored) {
+    return Eviction.decode(stored, overlay.snapshot().mask());
+  }
+
+  /**
+   * Hides the digests in the markers that an encrypted store of format 2 has written.
+   *
+   * @param from a key in {@link MarkerIndex#all}
+   * @return the key at which to continue after {@code max} markers; {@code null} at the end
+   */
+  public byte @Nullable [] hideDigests(int shortId, byte[] from, int max) {
+    DigestMask mask = overlay.snapshot().mask();
+    var rest = new KeyRange(from, MarkerIndex.all(shortId).to());
+    try (Cursor markers = overlay.cursor(ColumnFamilies.INDEX, rest)) {
+      for (int count = 0; mask.isHiding() && markers.next(); count++) {
+        byte[] key = markers.key();
+        byte[] value = markers.value();
+        if (count == max) {
+          return key;
+        }
+        StoredMarker hidden = new StoredMarker(key, value).masked(mask, mask);
+        if (!Arrays.equals(key, hidden.key())) {
+          overlay.delete(ColumnFamilies.INDEX, key);
+          if (overlay.get(ColumnFamilies.INDEX, hidden.key()) == null) {
+            overlay.put(ColumnFamilies.INDEX, hidden.key(), value);
+          }
+        } else if (!Arrays.equals(value, hidden.value())) {
+          overlay.put(ColumnFamilies.INDEX, key, hidden.value());
+        }
+      }
+    }
+    return null;
   }
 
   static byte[] uuid(DocId docId) {

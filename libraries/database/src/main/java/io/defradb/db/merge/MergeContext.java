@@ -6,10 +6,10 @@ import io.defradb.dag.SignatureCheck;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.LocalState;
 import io.defradb.db.account.UnseenConflicts;
-import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.DeltaCipher;
 import io.defradb.db.apply.HeadSet;
 import io.defradb.db.keys.Head;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
@@ -115,16 +115,17 @@ final class MergeContext {
    *
    * @return the signer's DID, or {@code null} if it is unsigned
    */
-  @Nullable String store(Cid cid, Block block, List<Commit.Encoded> blocks) {
-    add(cid, source.requireRaw(cid), blocks);
+  @Nullable String store(Cid cid, Block block, List<EncodedBlock> blocks) {
     Cid signature = block.signature();
-    if (signature == null) {
-      return null;
+    String signer = null;
+    if (signature != null) {
+      Bytes raw = source.requireRaw(signature);
+      String known = signers.remove(cid);
+      signer = known == null ? signatures.signer(block, raw) : known;
+      // It is valid for this block only, so it is new, too. The log need not store its CID.
+      add(signature, raw, null, blocks);
     }
-    Bytes raw = source.requireRaw(signature);
-    String known = signers.remove(cid);
-    String signer = known == null ? signatures.signer(block, raw) : known;
-    add(signature, raw, blocks); // it is valid for this block only, so it is new, too
+    add(cid, source.requireRaw(cid), block, blocks);
     return signer;
   }
 
@@ -165,8 +166,8 @@ final class MergeContext {
     return parent.priority();
   }
 
-  private void add(Cid cid, Bytes raw, List<Commit.Encoded> blocks) {
-    blocks.add(new Commit.Encoded(cid, raw.unsafeArray()));
+  private void add(Cid cid, Bytes raw, @Nullable Block commit, List<EncodedBlock> blocks) {
+    blocks.add(new EncodedBlock(cid, raw.unsafeArray(), commit));
     source.noteApplied(cid, raw);
   }
 

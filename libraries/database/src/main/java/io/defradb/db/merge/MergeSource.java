@@ -10,10 +10,9 @@ import io.defradb.db.LocalState;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CommitList;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.location.BlockFinder;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
@@ -38,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MergeSource {
   private final Overlay overlay;
+  private final BlockFinder blocks;
   private final Catalog catalog;
   private final CommitReader stored;
   private final CommitList own;
@@ -57,11 +57,9 @@ final class MergeSource {
 
   MergeSource(ApplyContext target, CommitReader stored, LocalState local, CommitDecoder decoder) {
     this.overlay = target.overlay();
+    this.blocks = target.blocks();
     this.catalog = target.catalog();
-    this.pruned =
-        new PrunedBlocks(
-            target.markers(),
-            new AccountStore(local, () -> new LogReader(target.overlay().snapshot())));
+    this.pruned = new PrunedBlocks(target.markers(), new AccountStore(local, blocks::log));
     this.stored = stored;
     this.own = target.commits();
     this.local = local;
@@ -70,15 +68,15 @@ final class MergeSource {
   }
 
   /** Begins a merge, with the blocks that were fetched for it. */
-  void begin(Map<Cid, Bytes> blocks) {
-    fetched = blocks;
+  void begin(Map<Cid, Bytes> fetchedBlocks) {
+    fetched = fetchedBlocks;
     absent.clear();
     newDocument = null;
   }
 
   /** Begins the merge of a commit, with the blocks that were fetched for it. */
-  void begin(CollectionVersion collection, Cid tip, Map<Cid, Bytes> blocks) {
-    begin(blocks);
+  void begin(CollectionVersion collection, Cid tip, Map<Cid, Bytes> fetchedBlocks) {
+    begin(fetchedBlocks);
     findAbsent(collection, tip);
     Bytes raw = raw(tip);
     if (raw != null && BlockCodec.isCommit(raw.unsafeArray())) {
@@ -138,14 +136,15 @@ final class MergeSource {
     if (absent.contains(cid)) {
       return false;
     }
-    byte[] location =
-        isOfNewDocument(cid)
-            ? null
-            : overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(cid));
-    if (location == null && fetched.containsKey(cid)) {
+    long seq = isOfNewDocument(cid) ? 0 : blocks.seq(cid);
+    if (seq == 0 && fetched.containsKey(cid)) {
       absent.add(cid);
     }
-    return location != null && !removed.contains(cid, BlockLocation.decode(location).seq());
+    return seq != 0 && !removed.contains(cid, seq);
+  }
+
+  byte[] pendingKey(Cid cid) {
+    return overlay.snapshot().mask().key(cid);
   }
 
   boolean isStored(Cid cid) {
@@ -153,7 +152,7 @@ final class MergeSource {
   }
 
   boolean isPending(Cid cid) {
-    return overlay.getUntracked(ColumnFamilies.PENDING, BlockLocation.key(cid)) != null;
+    return overlay.getUntracked(ColumnFamilies.PENDING, pendingKey(cid)) != null;
   }
 
   FieldKeys fieldKeys(int shortId) {
@@ -162,7 +161,8 @@ final class MergeSource {
 
   boolean hasKey(@Nullable Cid encryption) {
     return encryption == null
-        || overlay.getUntracked(ColumnFamilies.ENCRYPTION, BlockLocation.key(encryption)) != null;
+        || overlay.getUntracked(ColumnFamilies.ENCRYPTION, encryption.digest().unsafeArray())
+            != null;
   }
 
   /** See {@link io.defradb.db.BlockMerger#awaitedKeys}. */
@@ -203,7 +203,7 @@ final class MergeSource {
       found = appliedHere.get(cid);
     }
     if (found == null) {
-      byte[] pending = overlay.getUntracked(ColumnFamilies.PENDING, BlockLocation.key(cid));
+      byte[] pending = overlay.getUntracked(ColumnFamilies.PENDING, pendingKey(cid));
       found = pending == null ? stored.raw(cid) : Bytes.wrap(pending);
     }
     return found;
@@ -235,7 +235,7 @@ final class MergeSource {
   void noteApplied(Cid cid, Bytes raw) {
     appliedHere.put(cid, raw);
     pruned.noteApplied(cid);
-    byte[] key = BlockLocation.key(cid);
+    byte[] key = pendingKey(cid);
     if (overlay.getUntracked(ColumnFamilies.PENDING, key) != null) {
       overlay.delete(ColumnFamilies.PENDING, key);
     }

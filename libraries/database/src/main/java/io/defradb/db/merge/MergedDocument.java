@@ -7,7 +7,6 @@ import io.defradb.dag.SealedBlocks;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.UnseenConflicts;
 import io.defradb.db.apply.ApplyContext;
-import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.apply.DocumentState;
 import io.defradb.db.apply.HeadSet;
@@ -17,6 +16,7 @@ import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.Conflict;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -67,7 +67,7 @@ final class MergedDocument {
     byte[] stored = target.overlay().get(ColumnFamilies.STATE, key);
     this.applier =
         new DocumentApplier(
-            target, collection, docId, key, stored == null ? null : DocumentRecord.decode(stored));
+            target, collection, docId, key, stored == null ? null : target.decode(docId, stored));
     if (context.source().pruned().isReturning()) {
       applier.logAsReturn(true);
     }
@@ -82,7 +82,7 @@ final class MergedDocument {
   LogEntry.Op apply(Cid cid, Block composite, boolean isLast) {
     requireOwn(composite);
     context.requireHeight(collection, composite, applier.state().heads());
-    List<Commit.Encoded> blocks = new ArrayList<>();
+    List<EncodedBlock> blocks = new ArrayList<>();
     conflicts.clear();
     for (DagLink link : composite.links()) {
       applyChain(link, cid, blocks);
@@ -105,7 +105,7 @@ final class MergedDocument {
       Cid cid, Block composite, boolean isConcurrent, Supplier<Collection<String>> correction) {
     requireOwn(composite);
     isSummarized = true;
-    List<Commit.Encoded> blocks = new ArrayList<>();
+    List<EncodedBlock> blocks = new ArrayList<>();
     conflicts.clear();
     for (DagLink link : composite.links()) {
       if (needsHistory(link.name()) || context.source().isApplied(link.cid())) {
@@ -165,7 +165,7 @@ final class MergedDocument {
    * Applies a field's block after the blocks below it. In a collection with twenty or more fields,
    * the Go node also lists heads of other fields as parents, even some of the same commit.
    */
-  private void applyChain(DagLink link, Cid composite, List<Commit.Encoded> blocks) {
+  private void applyChain(DagLink link, Cid composite, List<EncodedBlock> blocks) {
     if (context.source().isApplied(link.cid())) {
       if (context.source().pruned().cutHeight(link.cid()) <= 0) {
         fields.requireField(link.name(), context.source().requireBlock(link.cid()).delta());
@@ -198,7 +198,7 @@ final class MergedDocument {
   }
 
   private void applyField(
-      String name, Cid cid, Block block, Cid composite, List<Commit.Encoded> blocks) {
+      String name, Cid cid, Block block, Cid composite, List<EncodedBlock> blocks) {
     fields.requireField(name, block.delta());
     int number = StoredFields.number(collection, name);
     if (needsHistory(name)) {

@@ -7,6 +7,7 @@ import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.storage.DigestMask;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Persists the list of commits received from peers that cannot be merged until missing blocks or
  * encryption keys arrive. Those that wait for keys are sorted by document. A record can end before
- * each of its last two parts.
+ * each of its last two parts. An encrypted store hides the digest in a key.
  *
  * <pre>
  * 'b' | CID              -> a commit that waits for blocks
@@ -44,7 +45,8 @@ public final class PendingCommitStore {
     out.varint(named.size());
     named.forEach(out::cid);
     out.octet(pendingCommit.isTrusted() ? 1 : 0).varint(pendingCommit.bytes());
-    byte[] key = key(pendingCommit.reason(), pendingCommit.docId(), pendingCommit.cid());
+    byte[] key =
+        key(local.mask(), pendingCommit.reason(), pendingCommit.docId(), pendingCommit.cid());
     byte[] value = out.toBytes();
     byte[] before = local.get(Space.MERGE_WANT, key);
     if (before == null || !Arrays.equals(before, value)) {
@@ -59,7 +61,7 @@ public final class PendingCommitStore {
    */
   public static void remove(
       LocalState local, PendingCommit.Reason reason, @Nullable DocId docId, Cid cid) {
-    byte[] key = key(reason, docId, cid);
+    byte[] key = key(local.mask(), reason, docId, cid);
     if (local.get(Space.MERGE_WANT, key) != null) {
       local.delete(Space.MERGE_WANT, key);
     }
@@ -67,7 +69,7 @@ public final class PendingCommitStore {
 
   static Optional<PendingCommit> find(
       LocalState local, PendingCommit.Reason reason, @Nullable DocId docId, Cid cid) {
-    byte[] value = local.get(Space.MERGE_WANT, key(reason, docId, cid));
+    byte[] value = local.get(Space.MERGE_WANT, key(local.mask(), reason, docId, cid));
     return value == null ? Optional.empty() : Optional.of(decode(reason, value));
   }
 
@@ -80,7 +82,7 @@ public final class PendingCommitStore {
     byte[] prefix = prefix(reason).toBytes();
     byte[] from = prefix;
     if (last != null) {
-      byte[] key = key(reason, last.docId(), last.cid());
+      byte[] key = key(local.mask(), reason, last.docId(), last.cid());
       from = Arrays.copyOf(key, key.length + 1); // the next possible key
     }
     return decode(reason, local.list(Space.MERGE_WANT, prefix, from, max));
@@ -95,12 +97,20 @@ public final class PendingCommitStore {
     return decode(PendingCommit.Reason.KEYS, local.list(Space.MERGE_WANT, prefix, max));
   }
 
-  private static byte[] key(PendingCommit.Reason reason, @Nullable DocId docId, Cid cid) {
+  /** Returns the key of a stored value whose former key began with {@code kind}. */
+  public static byte[] keyOf(byte kind, byte[] value, DigestMask mask) {
+    var reason = kind == 'k' ? PendingCommit.Reason.KEYS : PendingCommit.Reason.BLOCKS;
+    PendingCommit commit = decode(reason, value);
+    return key(mask, reason, commit.docId(), commit.cid());
+  }
+
+  private static byte[] key(
+      DigestMask mask, PendingCommit.Reason reason, @Nullable DocId docId, Cid cid) {
     ByteSink key = prefix(reason);
     if (reason == PendingCommit.Reason.KEYS) {
       key.text(text(docId));
     }
-    return key.cid(cid).toBytes();
+    return key.cid(mask.hide(cid)).toBytes();
   }
 
   private static ByteSink prefix(PendingCommit.Reason reason) {

@@ -41,7 +41,13 @@ record PlannedCommits(MergeContext context, ApplyContext target, List<PlannedCom
       byte[] key = DocumentKey.of(target.catalog().shortId(collection.collectionId()), docId);
       byte[] record = key == null ? null : target.overlay().get(ColumnFamilies.STATE, key);
       List<Cid> commits = document.getValue().stream().map(PlannedCommit::cid).toList();
-      if (!new WriteFilterCheck(context, filters, collection, docId, record, commits)
+      if (!new WriteFilterCheck(
+              context,
+              filters,
+              collection,
+              docId,
+              record == null ? null : target.decode(docId, record),
+              commits)
           .passes(deliveredTip)) {
         return Optional.of(first);
       }

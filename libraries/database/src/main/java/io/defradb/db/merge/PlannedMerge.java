@@ -9,10 +9,9 @@ import io.defradb.db.MergeOutcome;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CollectionApplier;
-import io.defradb.db.apply.Commit;
 import io.defradb.db.identity.Generations;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.log.LogReader;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -161,7 +160,7 @@ final class PlannedMerge {
           case DELETE ->
               DeletedWrites.record(
                   reader,
-                  new AccountStore(local, () -> new LogReader(target.overlay().snapshot())),
+                  new AccountStore(local, target.blocks()::log),
                   commit.collection(),
                   docId,
                   document.state().heads().cids());
@@ -182,7 +181,7 @@ final class PlannedMerge {
     }
     var applier = new CollectionApplier(target, commit.collection());
     context.requireHeight(commit.collection(), commit.block(), applier.heads());
-    List<Commit.Encoded> blocks = new ArrayList<>();
+    List<EncodedBlock> blocks = new ArrayList<>();
     String signer = context.store(commit.cid(), commit.block(), blocks);
     applier.apply(commit.cid(), commit.block(), blocks, signer);
   }

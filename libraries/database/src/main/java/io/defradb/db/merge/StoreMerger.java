@@ -12,7 +12,6 @@ import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.UnappliedField;
 import io.defradb.db.apply.ApplyContext;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
@@ -91,13 +90,13 @@ public final class StoreMerger implements BlockMerger {
   @Override
   public void keep(Cid cid, Bytes block) {
     if (!source.isStored(cid)) {
-      target.overlay().put(ColumnFamilies.PENDING, BlockLocation.key(cid), block.unsafeArray());
+      target.overlay().put(ColumnFamilies.PENDING, source.pendingKey(cid), block.unsafeArray());
     }
   }
 
   @Override
   public void drop(Cid cid) {
-    target.overlay().delete(ColumnFamilies.PENDING, BlockLocation.key(cid));
+    target.overlay().delete(ColumnFamilies.PENDING, source.pendingKey(cid));
   }
 
   @Override
@@ -106,7 +105,7 @@ public final class StoreMerger implements BlockMerger {
     EncryptionBlock.decode(bytes);
     target
         .overlay()
-        .put(ColumnFamilies.ENCRYPTION, BlockLocation.key(BlockCodec.cid(bytes)), bytes);
+        .put(ColumnFamilies.ENCRYPTION, BlockCodec.cid(bytes).digest().unsafeArray(), bytes);
   }
 
   @Override
@@ -137,7 +136,7 @@ public final class StoreMerger implements BlockMerger {
   @Override
   public @Nullable Bytes key(Cid encryption) {
     byte[] stored =
-        target.overlay().getUntracked(ColumnFamilies.ENCRYPTION, BlockLocation.key(encryption));
+        target.overlay().getUntracked(ColumnFamilies.ENCRYPTION, encryption.digest().unsafeArray());
     return stored == null ? null : Bytes.wrap(stored);
   }
 
@@ -173,7 +172,7 @@ public final class StoreMerger implements BlockMerger {
   public @Nullable DocumentRecord record(CollectionVersion collection, DocId docId) {
     byte[] key = DocumentKey.of(target.catalog().shortId(collection.collectionId()), docId);
     byte[] stored = key == null ? null : target.overlay().get(ColumnFamilies.STATE, key);
-    return stored == null ? null : DocumentRecord.decode(stored);
+    return stored == null ? null : target.decode(docId, stored);
   }
 
   @Override

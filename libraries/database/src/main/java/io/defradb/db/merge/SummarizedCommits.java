@@ -167,8 +167,7 @@ final class SummarizedCommits implements OfferedCommits {
 
   /** Ignores a version in which a tested field is unset, because its commit may be cut. */
   private boolean matchesAfterAny(WriteFilter filter, List<PlannedCommit> added) {
-    DocumentRecord record =
-        before == null ? DocumentRecord.create() : DocumentRecord.decode(before.encode());
+    DocumentRecord record = before == null ? DocumentRecord.create() : before.copy();
     var version =
         new AuthoredDocument(
             context, collection, record, Set.copyOf(new HeadSet(record.heads()).cids()));

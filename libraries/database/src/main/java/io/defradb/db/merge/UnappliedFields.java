@@ -1,5 +1,8 @@
 package io.defradb.db.merge;
 
+import io.defradb.db.account.Reason;
+
+
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.SealedBlocks;
@@ -57,7 +60,7 @@ record UnappliedFields(MergeContext context, CollectionVersion collection, int s
   Optional<UnappliedField> of(DeferredFields.Chain chain) {
     byte[] key = Objects.requireNonNull(DocumentKey.of(shortId, chain.docId()));
     byte[] stored = context.overlay().getUntracked(ColumnFamilies.STATE, key);
-    DocumentRecord record = stored == null ? null : DocumentRecord.decode(stored);
+    DocumentRecord record = stored == null ? null : DocumentRecord.decodeValues(stored);
     if (record == null || record.isDeleted()) {
       return Optional.empty();
     }

@@ -56,22 +56,19 @@ final class WriteFilterCheck {
       WriteFilter.Lookup filters,
       CollectionVersion collection,
       DocId docId,
-      byte @Nullable [] record,
+      @Nullable DocumentRecord record,
       List<Cid> commits) {
     this.context = context;
     this.filters = filters;
     this.collection = collection;
     this.docId = docId;
     this.commits = commits;
-    this.stored = record == null ? null : DocumentRecord.decode(record);
+    this.stored = record;
     commits.forEach(cid -> base.addAll(block(cid).heads()));
     commits.forEach(base::remove);
     this.authored =
         new AuthoredDocument(
-            context,
-            collection,
-            record == null ? DocumentRecord.create() : DocumentRecord.decode(record),
-            base);
+            context, collection, record == null ? DocumentRecord.create() : record.copy(), base);
   }
 
   /** Returns whether all commits pass. {@code deliveredTip} is the newest delivered commit. */

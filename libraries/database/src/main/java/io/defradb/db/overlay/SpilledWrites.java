@@ -99,6 +99,12 @@ public final class SpilledWrites implements AutoCloseable {
     return marked == null ? null : new Change(value(marked));
   }
 
+  /** Returns the value that a key was given, or {@code null}. */
+  public byte @Nullable [] value(ColumnFamily columnFamily, byte[] key) {
+    Change change = get(columnFamily, key);
+    return change == null ? null : change.value();
+  }
+
   public boolean isChanged(ColumnFamily columnFamily, byte[] key) {
     return snapshot.get(columnFamily, key) != null;
   }

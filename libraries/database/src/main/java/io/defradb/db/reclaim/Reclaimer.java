@@ -6,17 +6,24 @@ import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
 import io.defradb.db.feed.Feed;
+import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.order.OrderMaintainer;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.removal.Garbage;
 import io.defradb.db.removal.SweptDocument;
+import io.defradb.db.removal.TouchedRanges;
+import io.defradb.db.txn.Inspection;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.storage.ColumnRange;
 import io.defradb.storage.KeyValueStore;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +43,13 @@ public final class Reclaimer {
 
   private static final double QUIET_GARBAGE_SHARE = 0.02;
   private static final int QUIET_CALLS = 30;
+
+  /** The size of the merged runs of the index of blocks at which their space is freed. */
+  private static final long OBSOLETE_MIN = 1 << 20;
+
+  /** Limits the packing in one call, so that erasures and compactions need not wait for its end. */
+  private static final int PACKING_STEPS = 16;
+
   private static final int HELD_CALLS_MIN = 15;
   private static final int HELD_CALLS_MAX = 600;
 
@@ -46,6 +60,8 @@ public final class Reclaimer {
   private final KeyValueStore store;
   private final OrderMaintainer orders;
   private final DroppedCollections dropped;
+  private final LogPacker packer;
+  private final FormatConversion conversion;
   private final Runnable check;
   private volatile String blockingReason = "";
   private volatile @Nullable Consumer<Transaction> viewRefresh;
@@ -70,6 +86,8 @@ public final class Reclaimer {
     this.store = store;
     this.orders = orders;
     this.check = check;
+    this.packer = new LogPacker(database);
+    this.conversion = new FormatConversion(database, store, check);
     this.dropped = new DroppedCollections(feed);
   }
 
@@ -165,16 +183,39 @@ public final class Reclaimer {
   /** Does all work that is due, which can take minutes. Call it about once per second. */
   public void run() {
     try {
-      if (--pausedCalls < 0) {
-        sweep();
+      try {
+        if (--pausedCalls < 0) {
+          sweep();
+        }
+      } finally {
+        freeSpace();
       }
-      if (isWorthCompacting()) {
-        compact();
-      }
+      conversion.step();
+      pack();
       blockingReason = "";
     } catch (DefraException failure) {
       blockingReason = failure.getMessage();
       throw failure;
+    }
+  }
+
+  private void freeSpace() {
+    if (isWorthCompacting()) {
+      compact();
+    }
+    obsoleteRuns(OBSOLETE_MIN).ifPresent(range -> store.compact(List.of(range)));
+  }
+
+  private Optional<ColumnRange> obsoleteRuns(long bytesMin) {
+    return database
+        .blockIndex()
+        .takeObsolete(bytesMin)
+        .map(keys -> new ColumnRange(ColumnFamilies.BLOCK_INDEX, keys));
+  }
+
+  private void pack() {
+    for (int i = 0; i < PACKING_STEPS && store.failure().isEmpty() && packer.step(); i++) {
+      check.run();
     }
   }
 
@@ -191,22 +232,30 @@ public final class Reclaimer {
     var sweep = new Sweep(database, store, documents, check);
     pausedCalls = sweep.removeLog(droppedUpTo) / SWEPT_PER_CALL;
     if (droppedUpTo > 0) {
-      database.remove(
-          removal -> {
-            DroppedCollections.setSwept(removal.transaction().local(), droppedUpTo);
-            return true;
-          });
+      database.rewriteLog(view -> noteSwept(view, droppedUpTo));
     }
     sweep.finishEvictions();
     if (documents.stream().anyMatch(SweptDocument::isErased)) {
+      conversion.complete(); // the former index has the digests of erased blocks
       sweep.removeOtherCopies();
       refreshViews();
       orders.rebuild();
       long garbage = garbage();
+      beginCompaction();
       store.scrub();
       noteFreed(garbage);
       sweep.finishErasures();
     }
+  }
+
+  /** Records a sweep of dropped collections, whose documents were deleted by range before. */
+  private static void noteSwept(Inspection view, long droppedUpTo) {
+    var touched = new TouchedRanges();
+    IntStream.rangeClosed(1, view.catalog().lastShortId())
+        .filter(shortId -> !view.catalog().collectionsByShortId().containsKey(shortId))
+        .forEach(touched::addCollection);
+    Garbage.add(view.transaction().local(), 0, touched);
+    DroppedCollections.setSwept(view.transaction().local(), droppedUpTo);
   }
 
   private void refreshViews() {
@@ -241,11 +290,12 @@ public final class Reclaimer {
   }
 
   /**
-   * Compacts the store. What an open transaction or export still reads is tried again with backoff.
+   * Compacts the ranges with garbage. What an open transaction or export still reads is tried again
+   * with backoff.
    */
   private void compact() {
     long garbage = garbage();
-    if (store.compact()) {
+    if (store.compact(beginCompaction())) {
       noteFreed(garbage);
     } else {
       heldGarbage = garbage;
@@ -254,12 +304,24 @@ public final class Reclaimer {
     }
   }
 
+  /** Takes the removed records out of the index of blocks, and returns the keys to compact. */
+  private List<ColumnRange> beginCompaction() {
+    TouchedRanges touched =
+        database.remove(removal -> Garbage.beginCompaction(removal.transaction().local()));
+    touched
+        .records()
+        .forEach(span -> database.blockIndex().prune(span.first(), span.last(), check));
+    List<ColumnRange> ranges = new ArrayList<>(touched.keys());
+    obsoleteRuns(0).ifPresent(ranges::add);
+    return ranges;
+  }
+
   private void noteFreed(long garbage) {
     heldCalls = 0;
     heldBackoff = HELD_CALLS_MIN;
     database.remove(
         removal -> {
-          Garbage.add(removal.transaction().local(), -garbage);
+          Garbage.endCompaction(removal.transaction().local(), garbage);
           return true;
         });
   }

@@ -8,9 +8,9 @@ import io.defradb.db.EntryCollections;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.log.LogRecord;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.MarkerIndex;
@@ -66,28 +66,27 @@ final class Sweep {
   }
 
   /**
-   * Deletes the log values of the documents, and those of dropped collections up to an entry.
-   * Returns the number of remaining values.
+   * Deletes the log records of the documents, and those of dropped collections up to an entry.
+   * Returns the number of remaining records.
    */
   long removeLog(long droppedUpTo) {
     long kept = 0;
     List<Long> page = new ArrayList<>();
     try (Transaction transaction = database.begin(true);
-        Cursor values = transaction.log().valuesAfter(0)) {
-      while (values.next()) {
+        LogReader.Records records = transaction.log().records(0)) {
+      for (LogRecord record = records.next(); record != null; record = records.next()) {
         check.run();
-        long seq = LogKeys.seq(values.key());
-        if (isRemoved(transaction, CommitPack.entries(seq, values.value()).get(0), droppedUpTo)) {
-          page.add(seq);
+        if (isRemoved(transaction, record.entries().get(0), droppedUpTo)) {
+          page.add(record.seq());
         } else {
           kept++;
         }
         if (page.size() == PAGE) {
-          drain(page, (removal, each) -> removal.log().remove(each));
+          drain(page, (removal, each) -> removal.log().purge(each));
         }
       }
     }
-    drain(page, (removal, each) -> removal.log().remove(each));
+    drain(page, (removal, each) -> removal.log().purge(each));
     return kept;
   }
 

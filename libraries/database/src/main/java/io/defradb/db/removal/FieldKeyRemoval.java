@@ -7,6 +7,8 @@ import io.defradb.db.Catalog;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.log.EncodedBlock;
+import io.defradb.db.log.LogRecord;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
@@ -27,8 +29,8 @@ final class FieldKeyRemoval {
     }
   }
 
-  /** Deletes the keys of a log value. The keys of a dropped collection were deleted with it. */
-  void remove(LogRemoval.Stored value) {
+  /** Deletes the keys of a log record. The keys of a dropped collection were deleted with it. */
+  void remove(LogRecord value) {
     Catalog catalog = transaction.catalog();
     CollectionVersion collection =
         hasKeys ? catalog.byVersionId(value.entries().get(0).schemaVersionId()).orElse(null) : null;
@@ -36,9 +38,8 @@ final class FieldKeyRemoval {
         || value.seq() <= catalog.removedUpTo().getOrDefault(collection.collectionId(), 0L)) {
       return;
     }
-    for (int place = 0; place < value.pack().size(); place++) {
-      byte[] bytes = value.pack().block(place);
-      Block block = BlockCodec.isCommit(bytes) ? BlockCodec.read(bytes) : null;
+    for (EncodedBlock stored : value.blocks()) {
+      Block block = BlockCodec.isCommit(stored.bytes()) ? BlockCodec.read(stored.bytes()) : null;
       if (block != null && SealedBlocks.isSealed(block)) {
         FieldKeys.of(transaction, collection).forget(block);
       }

@@ -1,34 +1,44 @@
 package io.defradb.db.removal;
 
+import io.defradb.crdt.Delta;
+import io.defradb.dag.Block;
 import io.defradb.db.log.LogEntry;
-import java.util.List;
+import io.defradb.db.log.LogRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates the bytes that one value of the log has added to the store.
+ * Estimates the bytes that one record of the log has added to the store.
  *
- * @param history the value, its image and the locations of its blocks
+ * @param history the record, its image and its entries in the index of blocks
  * @param state the record of a document that it has created
  */
 public record Footprint(long history, long state) {
   /** The bytes that a stored entry needs besides its value: key, nonce and tag. */
   public static final int ENTRY_BYTES = 40;
 
-  private static final int CID_BYTES = 44;
+  private static final int INDEXED_BYTES = 6;
+  private static final int HEAD_BYTES = 33;
 
-  /** Estimates a value, given its entries and its length. */
-  public static Footprint of(List<LogEntry> entries, int length, byte @Nullable [] image) {
-    long imageBytes = image == null ? 0 : ENTRY_BYTES + image.length;
-    long chains = 0;
-    long signatures = 0;
-    for (LogEntry entry : entries) {
-      chains += 1 + entry.fields().size();
-      signatures +=
-          entry.signer() == null ? 0 : entry.height() == 1 ? 1 + entry.fields().size() : 1;
+  /** The key of a document, and the parts of its record before the fields. */
+  private static final int DOCUMENT_BYTES = 36;
+
+  private static final int FIELD_BYTES = 4;
+
+  /** Estimates a record, given its stored image. */
+  public static Footprint of(LogRecord record, byte @Nullable [] image) {
+    long history = record.storedBytes() + (image == null ? 0 : ENTRY_BYTES + image.length);
+    long state = ENTRY_BYTES + DOCUMENT_BYTES + HEAD_BYTES;
+    for (Block block : record.outline()) {
+      boolean isSigned = block.signature() != null;
+      history += (isSigned ? 2L : 1L) * INDEXED_BYTES;
+      if (block.delta() instanceof Delta.Lww register) {
+        boolean hasHead = isSigned || block.encryption() != null || register.priority() > 1;
+        state += FIELD_BYTES + register.data().length() + (hasHead ? HEAD_BYTES : 0);
+      } else if (block.delta() instanceof Delta.Counter counter) {
+        state += FIELD_BYTES + counter.data().length() + HEAD_BYTES;
+      }
     }
-    return new Footprint(
-        ENTRY_BYTES + length + imageBytes + CID_BYTES * (chains + signatures),
-        entries.get(0).op() == LogEntry.Op.CREATE ? imageBytes + CID_BYTES * chains : 0);
+    return new Footprint(history, record.entries().get(0).op() == LogEntry.Op.CREATE ? state : 0);
   }
 
   public long total() {

@@ -4,7 +4,8 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.EncodedBlock;
+import io.defradb.db.log.LogRecord;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.HistoryCut;
 import io.defradb.db.summary.CounterSums;
@@ -48,18 +49,18 @@ public final class HistoryRemoval {
     record.fields().values().forEach(field -> field.heads().forEach(head -> heads.add(head.cid())));
   }
 
-  /** Keeps the log values with some former heads, like those with the current heads. */
+  /** Keeps the log records with some former heads, like those with the current heads. */
   public HistoryRemoval keep(List<Cid> formerHeads) {
     heads.addAll(formerHeads);
     return this;
   }
 
   /**
-   * Removes log values, except those with a head of the document or of a field. Returns the numbers
-   * of the remaining values.
+   * Removes log records, except those with a head of the document or of a field. Returns the
+   * numbers of the remaining records.
    *
-   * @param promised heads above all these values whose whole history a keeper has promised to keep;
-   *     {@code null} = store fingerprints
+   * @param promised heads above all these records whose whole history a keeper has promised to
+   *     keep; {@code null} = store fingerprints
    * @param isDelivered whether Kafka has the commits
    */
   public List<Long> remove(List<Long> seqs, @Nullable Tip promised, boolean isDelivered) {
@@ -71,27 +72,26 @@ public final class HistoryRemoval {
     Set<Cid> removed = new HashSet<>();
     Map<String, Bytes> sums = null;
     for (long seq : seqs) {
-      LogRemoval.Stored value = log.read(seq);
-      if (value == null || !Collections.disjoint(heads, value.pack().cids())) {
+      LogRecord value = log.read(seq);
+      if (value == null || !Collections.disjoint(heads, value.cids())) {
         kept.add(seq);
         continue;
       }
       if (sums == null) { // while their blocks are still stored
         sums = CounterSums.encode(counters.of(record, markers.cut()));
       }
-      CommitPack pack = value.pack();
-      for (int place = 0; place < pack.size(); place++) {
-        if (BlockCodec.isCommit(pack.block(place))) {
-          Delta delta = BlockCodec.read(pack.block(place)).delta();
+      for (EncodedBlock block : value.blocks()) {
+        if (BlockCodec.isCommit(block.bytes())) {
+          Delta delta = BlockCodec.read(block.bytes()).delta();
           if (promised == null) {
-            markers.putFingerprint(pack.cid(place), delta.priority());
+            markers.putFingerprint(block.cid(), delta.priority());
           } else {
             horizon.merge(HistoryCut.chain(delta), delta.priority(), Math::max);
           }
         }
       }
       value.entries().forEach(entry -> below.addAll(entry.heads()));
-      removed.addAll(pack.cids());
+      removed.addAll(value.cids());
       log.remove(value);
       onRemoved.accept(seq);
     }

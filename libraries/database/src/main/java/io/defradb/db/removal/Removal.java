@@ -61,7 +61,7 @@ public final class Removal {
     this.target = target;
     this.deferredFields = new DeferredFields(transaction.local());
     this.fieldKeys = new FieldKeyRemoval(transaction, target.overlay());
-    this.log = new LogRemoval(target.overlay(), fieldKeys);
+    this.log = new LogRemoval(target.overlay(), target.blocks(), fieldKeys);
   }
 
   public Transaction transaction() {
@@ -190,7 +190,7 @@ public final class Removal {
                 new HistoryRemoval(
                     log,
                     target.markers().of(collection.collectionId(), docId),
-                    DocumentRecord.decode(stored),
+                    target.decode(docId, stored),
                     new CounterSums(transaction, collection),
                     seq -> floors.merge(collection.collectionId(), seq, Math::max)));
   }
@@ -207,7 +207,7 @@ public final class Removal {
     if (stored == null) {
       return null;
     }
-    DocumentRecord record = DocumentRecord.decode(stored);
+    DocumentRecord record = target.decode(docId, stored);
     overlay.delete(ColumnFamilies.STATE, key);
     target
         .indexes()
@@ -262,14 +262,34 @@ public final class Removal {
                 new RetentionRecords(transaction, collection)
                     .setTime(RetentionRecords.Figure.REMOVED_AT, target.clock().instant()));
 
-    if (isDigestChanged || log.values().containsKey(transaction.log().newestSeq())) {
+    if (isDigestChanged || log.seqs().contains(transaction.log().newestSeq())) {
       append(LogEntry.Kind.GAP, null, "");
     }
     if (!floors.isEmpty()) {
       FeedFloors.raise(transaction.local(), floors);
     }
-    if (log.bytes() > 0) {
-      Garbage.add(transaction.local(), log.bytes());
+    log.finish();
+    TouchedRanges touched = touched();
+    if (log.bytes() > 0 || !touched.keys().isEmpty()) {
+      Garbage.add(transaction.local(), log.bytes(), touched);
     }
+  }
+
+  /** Returns where this transaction deletes. Local records alone are not worth a compaction. */
+  private TouchedRanges touched() {
+    var touched = new TouchedRanges();
+    if (!log.seqs().isEmpty()) {
+      touched.addRecords(log.seqs().first(), log.seqs().last());
+    }
+    target
+        .overlay()
+        .writes()
+        .forEach(
+            (column, changes) -> {
+              if (!changes.isEmpty() && (log.bytes() > 0 || !column.equals(ColumnFamilies.LOCAL))) {
+                touched.add(column, changes.firstKey(), changes.lastKey());
+              }
+            });
+    return touched;
   }
 }

@@ -4,19 +4,21 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.apply.HeadList;
 import io.defradb.db.apply.HeadSet;
 import io.defradb.db.catalog.CatalogStore;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.Head;
 import io.defradb.db.keys.StoredFields;
-import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.EncodedBlock;
+import io.defradb.db.log.Frame;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogRecord;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.Markers;
 import io.defradb.db.merge.DeferredFields;
+import io.defradb.db.overlay.Overlay;
 import io.defradb.db.removal.SweptDocument;
 import io.defradb.db.txn.Inspection;
 import io.defradb.db.txn.StoreDatabase;
@@ -74,7 +76,6 @@ public final class Rebuild {
     database.inspect(false, this::storeCollectionHeads);
     pages.scan(database, false, ColumnFamilies.STATE, "documents", this::rebuildDocument);
     if (hasLoss) {
-      database.flush(); // the locations in memory cannot be deleted by key
       pages.scan(database, false, LogKeys.ENTRIES, "incomplete histories", Rebuild::unapply);
     }
     return hasLoss;
@@ -87,9 +88,13 @@ public final class Rebuild {
 
   private void followLog(
       Inspection view, StoredBlocks blocks, byte[] key, Supplier<byte[]> stored) {
-    byte[] value = stored.get();
-    boolean hasBlocks = CommitPack.decode(value).size() > 0;
-    for (LogEntry entry : CommitPack.entries(LogKeys.seq(key), value)) {
+    for (LogRecord record : Frame.decode(LogKeys.seq(key), stored.get()).records()) {
+      follow(view, blocks, record);
+    }
+  }
+
+  private void follow(Inspection view, StoredBlocks blocks, LogRecord record) {
+    for (LogEntry entry : record.entries()) {
       DocId docId = entry.docId();
       CollectionVersion version = view.catalog().versions().get(entry.schemaVersionId());
       CollectionVersion collection = view.collectionOf(entry).orElse(null);
@@ -102,7 +107,7 @@ public final class Rebuild {
           brokenCollections.add(id);
         }
       } else if (entry.kind().isDocumentCommit() && docId != null && collection != null) {
-        addCommit(view, collection, docId, entry, hasBlocks);
+        addCommit(view, collection, docId, entry, record.hasBlocks());
       } else {
         hasOrphans |= entry.kind().isDocumentCommit() && version == null;
       }
@@ -142,8 +147,7 @@ public final class Rebuild {
           .add(view.transaction().local());
       return;
     }
-    DocumentRecord record =
-        stored == null ? DocumentRecord.create() : DocumentRecord.decode(stored);
+    DocumentRecord record = stored == null ? DocumentRecord.create() : view.record(key, stored);
     if (hasBlocks || stored == null) {
       record.setHeads(advance(new HeadSet(record.heads()), entry).heads());
     }
@@ -195,7 +199,7 @@ public final class Rebuild {
       view.overlay().delete(ColumnFamilies.STATE, key);
       return;
     }
-    DocumentRecord record = DocumentRecord.decode(stored.get());
+    DocumentRecord record = view.record(key, stored.get());
     Replay replay;
     try {
       replay = new Replay(view, blocks, collection, docId, record);
@@ -248,18 +252,26 @@ public final class Rebuild {
   /** Moves the blocks of a lost document from the log to the pending blocks. */
   private static void unapply(
       Inspection view, StoredBlocks blocks, byte[] key, Supplier<byte[]> stored) {
-    byte[] value = stored.get();
-    if (!isLost(view, CommitPack.entries(LogKeys.seq(key), value).get(0))) {
+    Frame frame = Frame.decode(LogKeys.seq(key), stored.get());
+    List<LogRecord> lost =
+        frame.records().stream().filter(it -> isLost(view, it.entries().get(0))).toList();
+    if (lost.isEmpty()) {
       return;
     }
-    CommitPack pack = CommitPack.decode(value);
-    for (int place = 0; place < pack.size(); place++) {
-      byte[] digest = BlockLocation.key(pack.cid(place));
-      view.overlay().put(ColumnFamilies.PENDING, digest, pack.block(place));
-      view.overlay().delete(ColumnFamilies.CID, digest);
+    Overlay overlay = view.overlay();
+    for (LogRecord record : lost) {
+      for (EncodedBlock block : record.blocks()) {
+        overlay.put(
+            ColumnFamilies.PENDING, overlay.snapshot().mask().key(block.cid()), block.bytes());
+      }
+      overlay.delete(LogKeys.IMAGES, LogKeys.seq(record.seq()));
     }
-    view.overlay().delete(LogKeys.ENTRIES, key);
-    view.overlay().delete(LogKeys.IMAGES, key);
+    byte[] rest = frame.without(lost::contains);
+    if (rest == null) {
+      overlay.delete(LogKeys.ENTRIES, key);
+    } else {
+      overlay.put(LogKeys.ENTRIES, key, rest);
+    }
   }
 
   /** Returns whether a commit belongs to a listed document or chain that is no longer stored. */

@@ -128,7 +128,7 @@ public final class EvictionAudit {
     List<DocId> docIds = new ArrayList<>();
     try (Cursor stored = transaction.markers().evictions(collection.collectionId(), from, null)) {
       while (docIds.size() < max && stored.next()) {
-        Eviction marker = Eviction.decode(stored.value());
+        Eviction marker = transaction.markers().decode(stored.value());
         if (marker.custody() == custody && !marker.heads().isEmpty()) {
           docIds.add(DocumentKey.docId(stored.key()));
         }
@@ -167,7 +167,7 @@ public final class EvictionAudit {
         if (i == EXAMINED_MAX || claims.size() == ConfirmationRequest.CLAIMS_MAX) {
           next = docId;
         } else {
-          examine(docId, Eviction.decode(stored.value()), claims);
+          examine(docId, transaction.markers().decode(stored.value()), claims);
         }
       }
     }

@@ -134,7 +134,8 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
             snapshot.cursor(ColumnFamilies.INDEX, MarkerIndex.EVICTION.range(shortId), false)) {
       while (markers.next()) {
         context.check().run();
-        visitor.accept(DocumentKey.docId(markers.key()), Eviction.decode(markers.value()));
+        visitor.accept(
+            DocumentKey.docId(markers.key()), Eviction.decode(markers.value(), snapshot.mask()));
       }
     }
   }

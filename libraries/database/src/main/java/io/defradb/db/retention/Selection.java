@@ -1,5 +1,8 @@
 package io.defradb.db.retention;
 
+import org.junit.jupiter.api.Test;
+
+
 import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.EntryCollections;
@@ -7,15 +10,14 @@ import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.keys.StoredFields;
-import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.log.LogRecord;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.removal.Footprint;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.storage.Cursor;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -100,10 +102,9 @@ final class Selection {
     transaction.markers().prepare(collection.collectionId());
     long newest = transaction.log().newestSeq();
     Instant due = now.minus(age());
-    try (Cursor values = transaction.log().valuesAfter(afterSeq)) {
-      while (isAtEnd && values.next()) {
-        byte[] value = values.value();
-        List<LogEntry> entries = CommitPack.entries(LogKeys.seq(values.key()), value);
+    try (LogReader.Records records = transaction.log().records(afterSeq)) {
+      for (LogRecord record = records.next(); isAtEnd && record != null; record = records.next()) {
+        List<LogEntry> entries = record.entries();
         LogEntry entry = entries.get(entries.size() - 1);
         // An entry from before the clock was set back must not hold up the later entries.
         boolean isFuture = entry.time().isAfter(now.plus(AGE_MIN));
@@ -114,7 +115,7 @@ final class Selection {
         if (isFuture && age().compareTo(AGE_MIN) > 0) {
           defer(entry.seq());
         } else {
-          examine(entry, value, Footprint.of(entries, value.length, null).total());
+          examine(entry, record);
         }
         end = entry.seq();
         isAtEnd =
@@ -143,7 +144,7 @@ final class Selection {
     deferred = Math.min(deferred, seq);
   }
 
-  private void examine(LogEntry entry, byte[] value, long size) {
+  private void examine(LogEntry entry, LogRecord record) {
     DocId docId = entry.docId();
     if (entry.kind() == LogEntry.Kind.GAP) {
       leftovers.add(entry.seq());
@@ -158,20 +159,20 @@ final class Selection {
         tips.computeIfAbsent(docId, any -> transaction.commits().tip(collection, docId))
             .orElse(null);
     if (tip == null) {
-      if (CommitPack.decode(value).size() == 0) {
+      if (!record.hasBlocks()) {
         leftovers.add(entry.seq());
       }
     } else if (!entry.kind().isDocumentCommit()) {
       defer(entry.seq());
     } else if (entry.seq() == tip.seq() && rule != Rule.HISTORY) {
-      examineDocument(entry, docId, tip, size);
+      examineDocument(entry, docId, tip, Footprint.of(record, null).total());
     } else if (cuts() && isRemovable(entry)) {
       int kept =
           rule == Rule.HISTORY || policy.keepCommits() > 0 ? policy.keepCommits() : KEPT_COMMITS;
       if (entry.seq() == tip.seq() || entry.height() > tip.height() - kept) {
         defer(entry.seq());
       } else {
-        add(entry, docId, tip, true, size);
+        add(entry, docId, tip, true, Footprint.of(record, null).total());
       }
     }
   }

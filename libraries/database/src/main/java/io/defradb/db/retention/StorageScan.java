@@ -4,9 +4,10 @@ import io.defradb.db.EntryCollections;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.log.CommitPack;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.log.LogRecord;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.removal.Footprint;
 import io.defradb.schema.CollectionVersion;
@@ -69,23 +70,22 @@ record StorageScan(RetentionContext context, Transaction transaction, Snapshot s
   }
 
   /**
-   * Passes the footprint of each later log value to {@code visitor}, with the ID of its collection.
+   * Passes the footprint of each later log record to {@code visitor}, with the ID of its
+   * collection.
    */
   void scanLog(long afterSeq, BiConsumer<String, Footprint> visitor) {
-    try (Cursor values = transaction.log().valuesAfter(afterSeq);
+    try (LogReader.Records records = transaction.log().records(afterSeq);
         Cursor images =
             snapshot.cursor(LogKeys.IMAGES, new KeyRange(LogKeys.seq(afterSeq + 1), null), false)) {
       long imageSeq = 0;
-      while (values.next()) {
+      for (LogRecord record = records.next(); record != null; record = records.next()) {
         context.check().run();
-        long seq = LogKeys.seq(values.key());
+        long seq = record.seq();
         while (imageSeq < seq) {
           imageSeq = images.next() ? LogKeys.seq(images.key()) : Long.MAX_VALUE;
         }
-        byte[] value = values.value();
-        List<LogEntry> entries = CommitPack.entries(seq, value);
-        Footprint footprint =
-            Footprint.of(entries, value.length, imageSeq == seq ? images.value() : null);
+        List<LogEntry> entries = record.entries();
+        Footprint footprint = Footprint.of(record, imageSeq == seq ? images.value() : null);
         EntryCollections.of(transaction.catalog(), transaction.commits(), entries.get(0))
             .filter(id -> entries.get(0).kind() != LogEntry.Kind.SCHEMA)
             .ifPresent(id -> visitor.accept(id, footprint));

@@ -2,22 +2,15 @@ package io.defradb.db.txn;
 
 import io.defradb.db.apply.Commit;
 import io.defradb.db.catalog.TransactionCatalog;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.location.BlockLocationIndex;
-import io.defradb.db.log.CommitPack;
-import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogKeys;
+import io.defradb.db.location.BlockIndex;
 import io.defradb.db.overlay.Overlay;
-import io.defradb.multiformats.Cid;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.WriteBatch;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,35 +25,13 @@ final class EncodedTransaction {
 
   private final StoreTransaction transaction;
 
-  /** One encoded pack per commit; {@code null} if the next commit's pack covers this one, too. */
-  private final List<byte @Nullable []> packs = new ArrayList<>();
-
+  private final EncodedCommits commits;
   private final long[] written;
 
   EncodedTransaction(StoreTransaction transaction) {
     this.transaction = transaction;
-    List<Commit> commits = transaction.ownCommits().all();
-    for (int i = 0; i < commits.size(); i++) {
-      packs.add(commits.get(i).isCoveredByNext() ? null : pack(commits, i));
-    }
-
+    this.commits = new EncodedCommits(transaction.ownCommits().all());
     this.written = transaction.overlay().written(CHECKED);
-  }
-
-  /** Encodes the commit at {@code last}, together with the preceding one if it covers that. */
-  static byte[] pack(List<Commit> commits, int last) {
-    int first = last > 0 && commits.get(last - 1).isCoveredByNext() ? last - 1 : last;
-    List<LogEntry> entries = new ArrayList<>();
-    List<Cid> cids = new ArrayList<>();
-    List<byte[]> blocks = new ArrayList<>();
-    for (int i = first; i <= last; i++) {
-      entries.add(located(commits.get(i).entry(), i, commits.size()));
-      for (Commit.Encoded block : commits.get(i).blocks()) {
-        cids.add(block.cid());
-        blocks.add(block.bytes());
-      }
-    }
-    return CommitPack.encode(entries, commits.get(first).blocks().size(), cids, blocks);
   }
 
   StoreTransaction transaction() {
@@ -72,26 +43,14 @@ final class EncodedTransaction {
   }
 
   int entries() {
-    return packs.size();
+    return commits.size();
   }
 
   /** Adds all changes to the batch, with sequence numbers starting at {@code firstSeq}. */
   void addTo(WriteBatch batch, long firstSeq) {
-    List<Commit> commits = transaction.ownCommits().all();
     Map<ColumnFamily, TreeMap<byte[], Overlay.Change>> writes = transaction.overlay().writes();
-    putSeqs(commits, writes.get(ColumnFamilies.STATE), firstSeq);
-    for (int i = 0; i < commits.size(); i++) {
-      Commit commit = commits.get(i);
-      byte[] key = LogKeys.seq(firstSeq + i);
-      byte[] pack = packs.get(i);
-      if (pack != null) {
-        batch.put(LogKeys.ENTRIES, key, pack);
-      }
-      byte[] image = commit.image();
-      if (image != null) {
-        batch.put(LogKeys.IMAGES, key, image);
-      }
-    }
+    putSeqs(transaction.ownCommits().all(), writes.get(ColumnFamilies.STATE), firstSeq);
+    commits.addTo(batch::put, firstSeq);
     writes.forEach(
         (columnFamily, changes) ->
             changes.forEach((key, change) -> add(batch, columnFamily, key, change)));
@@ -102,37 +61,9 @@ final class EncodedTransaction {
     catalog.deleteRemoved(batch);
   }
 
-  int blocks() {
-    int blocks = 0;
-    for (Commit commit : transaction.ownCommits().all()) {
-      blocks += commit.blocks().size();
-    }
-    return blocks;
-  }
-
-  /** Adds the locations of the blocks. */
-  void addTo(BlockLocationIndex locations, long firstSeq) {
-    forEachLocation(transaction.ownCommits().all(), firstSeq, locations::add);
-  }
-
-  /**
-   * Calls {@code action} with the location of each block.
-   *
-   * @param firstSeq sequence number of the first commit
-   */
-  static void forEachLocation(
-      List<Commit> commits, long firstSeq, BiConsumer<Cid, BlockLocation> action) {
-    int before = 0;
-    for (int i = 0; i < commits.size(); i++) {
-      List<Commit.Encoded> blocks = commits.get(i).blocks();
-      boolean isCovered = commits.get(i).isCoveredByNext();
-      long seq = firstSeq + i + (isCovered ? 1 : 0);
-      for (int block = 0; block < blocks.size(); block++) {
-        Cid cid = blocks.get(block).cid();
-        action.accept(cid, new BlockLocation(seq, before + block));
-      }
-      before = isCovered ? blocks.size() : 0;
-    }
+  /** Adds the blocks to the index. */
+  void addTo(BlockIndex index, long firstSeq) {
+    commits.forEachBlock(firstSeq, (cid, seq, frame) -> index.add(cid, seq));
   }
 
   /** Writes the sequence number of each document's last commit into its record. */
@@ -156,31 +87,5 @@ final class EncodedTransaction {
     } else {
       batch.put(columnFamily, key, value);
     }
-  }
-
-  /**
-   * Returns the entry with its position in the transaction. Its sequence number stays 0, because it
-   * is stored in the key and not in the value.
-   */
-  private static LogEntry located(LogEntry entry, int index, int size) {
-    return new LogEntry(
-        0,
-        index,
-        size,
-        entry.kind(),
-        entry.op(),
-        entry.cid(),
-        entry.docId(),
-        entry.schemaVersionId(),
-        entry.fields(),
-        entry.height(),
-        entry.heads(),
-        entry.time(),
-        entry.origin(),
-        entry.signer(),
-        entry.isDeleted(),
-        entry.isWaitingForKey(),
-        entry.conflicts(),
-        entry.user());
   }
 }

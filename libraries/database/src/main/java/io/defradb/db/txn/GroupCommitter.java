@@ -1,17 +1,15 @@
 package io.defradb.db.txn;
 
 import io.defradb.db.catalog.CatalogState;
-import io.defradb.db.location.BlockLocationIndex;
+import io.defradb.db.location.BlockIndex;
 import io.defradb.db.overlay.LongSet;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.multiformats.Cid;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +26,7 @@ final class GroupCommitter {
   private final CommittedState state;
   private final KeyValueStore store;
   private final Durability durability;
-  private final BlockLocationIndex locations;
+  private final BlockIndex blockIndex;
   private final ReentrantLock lock;
   private final WriteScheduler scheduler;
   private final List<Waiting> queue = new ArrayList<>();
@@ -64,13 +62,13 @@ final class GroupCommitter {
       CommittedState state,
       KeyValueStore store,
       Durability durability,
-      BlockLocationIndex locations,
+      BlockIndex blockIndex,
       ReentrantLock lock,
       WriteScheduler scheduler) {
     this.state = state;
     this.store = store;
     this.durability = durability;
-    this.locations = locations;
+    this.blockIndex = blockIndex;
     this.lock = lock;
     this.scheduler = scheduler;
   }
@@ -130,7 +128,6 @@ final class GroupCommitter {
       group.forEach(each -> each.fail(failure));
       throw e;
     } finally {
-      locations.removeAbove(state.lastSeq()); // blocks that were not stored have no location
       scheduler.end();
     }
   }
@@ -168,12 +165,7 @@ final class GroupCommitter {
   private void writeUnlocked(Accepted accepted) {
     lock.unlock();
     try {
-      int blocks = 0;
-      for (Waiting each : accepted.members) {
-        blocks += each.encoded.blocks();
-      }
-      locations.ensureCapacity(blocks);
-      accepted.members.forEach(each -> each.encoded.addTo(locations, each.firstSeq));
+      accepted.members.forEach(each -> each.encoded.addTo(blockIndex, each.firstSeq));
       write(accepted);
     } finally {
       lock.lock();
@@ -187,22 +179,7 @@ final class GroupCommitter {
         (accepted.members.size() == 1 && accepted.members.get(0).encoded.transaction().isRemoval())
             || accepted.batch.operations().stream()
                 .allMatch(OverlayLocalState::isDeliveryProgress));
-    Map<Long, List<Cid>> removed = Map.of(); // one removal runs at a time
-    for (Waiting each : accepted.members) {
-      removed = removed.isEmpty() ? each.encoded.transaction().removedValues() : removed;
-    }
-    try {
-      if (!removed.isEmpty()) {
-        locations.remove(removed, accepted.batch);
-      }
-      store.write(accepted.batch, accepted.catalog == null ? durability : Durability.SYNC);
-      if (!removed.isEmpty()) {
-        locations.finishRemoval();
-      }
-    } catch (RuntimeException | Error failure) {
-      locations.cancelRemoval(removed.keySet());
-      throw failure;
-    }
+    store.write(accepted.batch, accepted.catalog == null ? durability : Durability.SYNC);
   }
 
   private void publish(Accepted stored) {

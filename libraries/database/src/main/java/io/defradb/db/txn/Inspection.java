@@ -6,6 +6,8 @@ import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexEntries;
 import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.location.BlockFinder;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.overlay.Overlay;
@@ -17,7 +19,11 @@ import java.util.Optional;
 
 /** A transaction with direct access to the stored entries, for verifying and repairing them. */
 public record Inspection(
-    Transaction transaction, Overlay overlay, CatalogState catalog, DocumentIndexes indexes) {
+    Transaction transaction,
+    Overlay overlay,
+    BlockFinder blocks,
+    CatalogState catalog,
+    DocumentIndexes indexes) {
 
   /** Returns the active version of a collection, or else its last version. */
   public CollectionVersion collection(String collectionId) {
@@ -45,6 +51,11 @@ public record Inspection(
   /** Returns the key of a document's record. */
   public byte[] key(CollectionVersion collection, DocId docId) {
     return Objects.requireNonNull(DocumentKey.of(shortId(collection), docId));
+  }
+
+  /** Decodes a value of the column family {@code state}. Throws CORRUPT. */
+  public DocumentRecord record(byte[] key, byte[] stored) {
+    return DocumentRecord.decode(stored, DocumentKey.docId(key), catalog);
   }
 
   public DocumentMarkers markers(CollectionVersion collection, DocId docId) {

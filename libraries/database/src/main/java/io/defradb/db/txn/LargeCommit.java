@@ -1,10 +1,10 @@
 package io.defradb.db.txn;
 
 import io.defradb.db.catalog.TransactionCatalog;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.location.BlockLocationIndex;
+import io.defradb.db.location.BlockIndex;
+import io.defradb.db.location.SpilledBlock;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.overlay.MapChanges;
 import io.defradb.db.overlay.Overlay;
@@ -13,8 +13,10 @@ import io.defradb.storage.BulkWrite;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.SortedChanges;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -31,13 +33,16 @@ final class LargeCommit {
 
   private final TransactionCatalog catalog;
   private final SpilledWrites spilled;
+  private final BlockIndex blockIndex;
+  private final List<SpilledBlock> movableBlocks = new ArrayList<>();
   private final long count;
   private final int movable;
   private final long[] written;
   private final Map<ColumnFamily, TreeMap<byte[], Overlay.Change>> rest = new HashMap<>();
 
   /** Prepares the final write of a transaction whose writes have all been spilled to disk. */
-  LargeCommit(StoreTransaction transaction) {
+  LargeCommit(StoreTransaction transaction, BlockIndex blockIndex) {
+    this.blockIndex = blockIndex;
     this.catalog = transaction.ownCatalog();
     this.spilled = Objects.requireNonNull(transaction.overlay().spilled());
     this.count = transaction.spilledCommits().count();
@@ -68,7 +73,22 @@ final class LargeCommit {
     var numbering = new SequenceRenumbering(fixedFrom, fixedFrom, count - movable, movable);
     for (ColumnFamily columnFamily : spilled.columns()) {
       try (SortedChanges changes = spilled.changes(columnFamily, KeyRange.ALL)) {
-        write.add(columnFamily, new FixedChanges(columnFamily, changes, numbering));
+        if (columnFamily.equals(ColumnFamilies.BLOCK_INDEX)) {
+          indexFixed(changes, numbering);
+        } else {
+          write.add(columnFamily, new FixedChanges(columnFamily, changes, numbering));
+        }
+      }
+    }
+  }
+
+  private void indexFixed(SortedChanges blocks, SequenceRenumbering numbering) {
+    while (blocks.next()) {
+      SpilledBlock block = SpilledBlock.decode(Objects.requireNonNull(blocks.value()));
+      if (block.seq() < LogKeys.PROVISIONAL + numbering.fixed()) {
+        blockIndex.add(block.cid(), numbering.real(block.seq()));
+      } else {
+        movableBlocks.add(block);
       }
     }
   }
@@ -78,10 +98,10 @@ final class LargeCommit {
    *
    * @param first the next sequence number of the log
    */
-  void addRest(BulkWrite write, BlockLocationIndex locations, long first, long fixedFrom) {
+  void addRest(BulkWrite write, long first, long fixedFrom) {
     write.add(ColumnFamilies.SYSTEM, new MapChanges(catalog.endRemoved(first - 1)));
     var numbering = new SequenceRenumbering(first, fixedFrom, count - movable, movable);
-    rest.computeIfAbsent(ColumnFamilies.CID, any -> new TreeMap<>(Arrays::compareUnsigned));
+    movableBlocks.forEach(block -> blockIndex.add(block.cid(), numbering.real(block.seq())));
     rest.forEach(
         (columnFamily, changes) -> {
           var numbered = new TreeMap<byte[], Overlay.Change>(Arrays::compareUnsigned);
@@ -93,12 +113,7 @@ final class LargeCommit {
                     numberedKey(columnFamily, key, number),
                     new Overlay.Change(numberedValue(columnFamily, value, number)));
               });
-          SortedChanges added = new MapChanges(numbered);
-          write.add(
-              columnFamily,
-              columnFamily.equals(ColumnFamilies.CID)
-                  ? locations.filed(added, first + count - 1)
-                  : added);
+          write.add(columnFamily, new MapChanges(numbered));
         });
   }
 
@@ -109,9 +124,6 @@ final class LargeCommit {
     }
     if (isLog(columnFamily)) {
       return LogKeys.seq(key);
-    }
-    if (columnFamily.equals(ColumnFamilies.CID)) {
-      return BlockLocation.decode(value).seq();
     }
     boolean isRecord = columnFamily.equals(ColumnFamilies.STATE);
     return isRecord && DocumentRecord.seq(value) >= LogKeys.PROVISIONAL
@@ -129,9 +141,6 @@ final class LargeCommit {
 
   /** Returns the value with the sequence number; may modify {@code value}. */
   private static byte[] numberedValue(ColumnFamily columnFamily, byte[] value, long number) {
-    if (columnFamily.equals(ColumnFamilies.CID)) {
-      return new BlockLocation(number, BlockLocation.decode(value).place()).encode();
-    }
     if (columnFamily.equals(ColumnFamilies.STATE)) {
       DocumentRecord.putSeq(value, number);
     }

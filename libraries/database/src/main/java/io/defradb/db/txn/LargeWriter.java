@@ -1,7 +1,8 @@
 package io.defradb.db.txn;
 
 import io.defradb.db.catalog.RemovedData;
-import io.defradb.db.location.BlockLocationIndex;
+import io.defradb.db.location.BlockIndex;
+import io.defradb.error.DefraException;
 import io.defradb.storage.BulkWrite;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
@@ -17,7 +18,7 @@ final class LargeWriter {
   private final CommittedState state;
   private final KeyValueStore store;
   private final Durability durability;
-  private final BlockLocationIndex locations;
+  private final BlockIndex blockIndex;
   private final ReentrantLock lock;
   private final WriteScheduler scheduler;
 
@@ -30,13 +31,13 @@ final class LargeWriter {
       CommittedState state,
       KeyValueStore store,
       Durability durability,
-      BlockLocationIndex locations,
+      BlockIndex blockIndex,
       ReentrantLock lock,
       WriteScheduler scheduler) {
     this.state = state;
     this.store = store;
     this.durability = durability;
-    this.locations = locations;
+    this.blockIndex = blockIndex;
     this.lock = lock;
     this.scheduler = scheduler;
   }
@@ -44,7 +45,7 @@ final class LargeWriter {
   /** Returns after the transaction is stored; throws if it could not be stored. */
   void write(StoreTransaction transaction) {
     transaction.spilledCommits().spillRest(transaction, store);
-    var commit = new LargeCommit(transaction);
+    var commit = new LargeCommit(transaction, blockIndex);
     long fixedFrom = takeNumbers(transaction, commit);
     try (BulkWrite write = store.beginBulk()) {
       commit.addFixed(write, fixedFrom);
@@ -56,8 +57,20 @@ final class LargeWriter {
         scheduler.end();
         lock.unlock();
       }
+    } catch (DefraException failure) {
+      unindex(fixedFrom, commit, failure);
+      throw failure;
     } finally {
       returnNumbers();
+    }
+  }
+
+  /** Later records take these numbers, so an erasure would not find the digests any more. */
+  private void unindex(long fixedFrom, LargeCommit commit, DefraException failure) {
+    try {
+      blockIndex.prune(fixedFrom, fixedFrom + commit.entries(), () -> {});
+    } catch (DefraException readOnly) {
+      failure.addSuppressed(readOnly);
     }
   }
 
@@ -100,8 +113,7 @@ final class LargeWriter {
     long first = state.lastSeq() + 1;
     lock.unlock();
     try {
-      locations.fileAll();
-      commit.addRest(write, locations, first, fixedFrom);
+      commit.addRest(write, first, fixedFrom);
       write.commit();
     } finally {
       lock.lock();

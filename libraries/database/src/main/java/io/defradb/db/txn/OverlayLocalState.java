@@ -4,6 +4,7 @@ import io.defradb.db.LocalState;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.storage.Cursor;
+import io.defradb.storage.DigestMask;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
@@ -23,6 +24,11 @@ import org.jspecify.annotations.Nullable;
  */
 record OverlayLocalState(Overlay overlay) implements LocalState {
   private static final List<Space> DELIVERY = List.of(Space.REPLICATOR, Space.SYNC, Space.ACCOUNT);
+
+  @Override
+  public DigestMask mask() {
+    return overlay.snapshot().mask();
+  }
 
   @Override
   public byte @Nullable [] get(Space space, byte[] key) {

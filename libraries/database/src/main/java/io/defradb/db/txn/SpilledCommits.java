@@ -1,8 +1,8 @@
 package io.defradb.db.txn;
 
 import io.defradb.db.apply.Commit;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.location.SpilledBlock;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.db.overlay.SpilledWrites;
@@ -79,10 +79,10 @@ final class SpilledCommits {
     overlay.spill(
         store,
         to -> {
-          add(commits.subList(0, fixed), first, to);
+          add(commits.subList(0, fixed), first, overlay, to);
           int from = fixed;
           for (int size = SequenceRenumbering.largestGroup(movableNow); size > 0; size /= 2) {
-            add(commits.subList(from, from + size), first + from, to);
+            add(commits.subList(from, from + size), first + from, overlay, to);
             from += size;
           }
         });
@@ -91,21 +91,11 @@ final class SpilledCommits {
   }
 
   /** Adds a group of commits, which forms one transaction in the log. */
-  private static void add(List<Commit> commits, long first, SpilledWrites to) {
-    for (int i = 0; i < commits.size(); i++) {
-      Commit commit = commits.get(i);
-      byte[] key = LogKeys.seq(first + i);
-      if (!commit.isCoveredByNext()) {
-        to.add(LogKeys.ENTRIES, key, EncodedTransaction.pack(commits, i));
-      }
-      byte[] image = commit.image();
-      if (image != null) {
-        to.add(LogKeys.IMAGES, key, image);
-      }
-    }
-    EncodedTransaction.forEachLocation(
-        commits,
+  private static void add(List<Commit> commits, long first, Overlay overlay, SpilledWrites to) {
+    var encoded = new EncodedCommits(commits);
+    encoded.addTo(to::add, first);
+    encoded.forEachBlock(
         first,
-        (cid, location) -> to.add(ColumnFamilies.CID, BlockLocation.key(cid), location.encode()));
+        (cid, seq, frame) -> new SpilledBlock(cid, seq, frame).addTo(to, overlay.snapshot()));
   }
 }

@@ -15,7 +15,9 @@ import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.CatalogStore;
 import io.defradb.db.catalog.RemovedData;
 import io.defradb.db.fetch.BlockCache;
-import io.defradb.db.location.BlockLocationIndex;
+import io.defradb.db.location.BlockFinder;
+import io.defradb.db.location.BlockIndex;
+import io.defradb.db.location.IndexSnapshot;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -32,7 +34,6 @@ import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import java.util.Comparator;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -52,7 +53,7 @@ public final class StoreDatabase implements Database {
 
   private final KeyValueStore store;
   private final DatabaseOptions options;
-  private final BlockLocationIndex locations;
+  private final BlockIndex blockIndex;
   private final SignatureCheck signatures = new SignatureCheck();
   private final CommitDecoder commitDecoder = new CommitDecoder();
   private final SizeLimits sizeLimits = new SizeLimits();
@@ -77,20 +78,16 @@ public final class StoreDatabase implements Database {
   private int open;
 
   private StoreDatabase(
-      KeyValueStore store,
-      DatabaseOptions options,
-      BlockLocationIndex locations,
-      CommittedState state) {
+      KeyValueStore store, DatabaseOptions options, BlockIndex blockIndex, CommittedState state) {
     this.store = store;
     this.options = options;
-    this.locations = locations;
+    this.blockIndex = blockIndex;
     this.state = state;
-    shareBlocks(state.catalog());
     this.generations = new AtomicLong(state.catalog().generation());
     this.memory = new TransactionMemory(store, options.limits());
     this.groups =
-        new GroupCommitter(state, store, options.durability(), locations, lock, scheduler);
-    this.large = new LargeWriter(state, store, options.durability(), locations, lock, scheduler);
+        new GroupCommitter(state, store, options.durability(), blockIndex, lock, scheduler);
+    this.large = new LargeWriter(state, store, options.durability(), blockIndex, lock, scheduler);
     this.syncs = new SharedSyncs(store, options, state::lastSeq);
   }
 
@@ -100,21 +97,18 @@ public final class StoreDatabase implements Database {
    * @param events is notified when the log has grown
    */
   public static StoreDatabase open(KeyValueStore store, DatabaseOptions options, EventBus events) {
-    BlockLocationIndex locations = BlockLocationIndex.open(store, options.background());
     try (Snapshot snapshot = store.snapshot()) {
       CatalogState catalog = CatalogStore.load(snapshot);
       RemovedData.write(
           RemovedData.deleteLeftovers(snapshot, catalog), store, options.durability());
       var state = new CommittedState(catalog, new LogReader(snapshot).newestSeq(), events);
-      return new StoreDatabase(store, options, locations, state);
+      BlockIndex blockIndex = BlockIndex.open(store, state::lastSeq, options.background());
+      return new StoreDatabase(store, options, blockIndex, state);
     }
   }
 
-  /** A collection that was dropped and added again can receive blocks that are still in the log. */
-  private void shareBlocks(CatalogState catalog) {
-    if (catalog.hasRecreated()) {
-      locations.share();
-    }
+  public BlockIndex blockIndex() {
+    return blockIndex;
   }
 
   /** Returns the collections that accept no more data. */
@@ -135,7 +129,7 @@ public final class StoreDatabase implements Database {
               T result = work.apply(removal);
               removal.finish();
               transaction.commit();
-              if (!transaction.removedValues().isEmpty()) {
+              if (!removal.log().seqs().isEmpty()) {
                 blockCache = new BlockCache();
               }
               return result;
@@ -151,9 +145,17 @@ public final class StoreDatabase implements Database {
           new Inspection(
               transaction,
               transaction.overlay(),
+              transaction.blocks(),
               transaction.ownCatalog().state(),
               settings().indexes()));
       transaction.commit();
+    }
+  }
+
+  /** Runs work that replaces frames of the log like {@link #inspect}, while no removal runs. */
+  public void rewriteLog(Consumer<Inspection> work) {
+    synchronized (removalLock) {
+      ConflictRetry.OWN.execute(() -> inspect(false, work));
     }
   }
 
@@ -301,12 +303,18 @@ public final class StoreDatabase implements Database {
       if (open >= OPEN_MAX) {
         throw new DefraException(ErrorCode.BUSY, "too many open transactions", "Max", OPEN_MAX);
       }
-      var overlay =
-          new Overlay(locations.snapshot(state.lastSeq()), isReadOnly, options.limits().bytesMax());
+      IndexSnapshot snapshot = blockIndex.snapshot();
+      var overlay = new Overlay(snapshot.store(), isReadOnly, options.limits().bytesMax());
       try {
         var transaction =
             new StoreTransaction(
-                this, ++lastId, state.commitCount(), overlay, state.catalog(), origin);
+                this,
+                ++lastId,
+                state.commitCount(),
+                overlay,
+                new BlockFinder(snapshot, overlay),
+                state.catalog(),
+                origin);
         if (!isReadOnly) {
           state.addWriter(transaction);
         }
@@ -339,9 +347,6 @@ public final class StoreDatabase implements Database {
 
   private void write(StoreTransaction transaction) {
     logCatalogChanges(transaction);
-    if (transaction.ownCatalog().isChanged()) {
-      shareBlocks(transaction.ownCatalog().state());
-    }
     if (transaction.overlay().spilled() != null) {
       large.write(transaction);
     } else {
@@ -370,14 +375,7 @@ public final class StoreDatabase implements Database {
    * are safe.
    */
   public void flush() {
-    CompletableFuture<Void> flushed;
-    lock.lock();
-    try {
-      flushed = scheduler.isWriting() ? CompletableFuture.completedFuture(null) : locations.flush();
-    } finally {
-      lock.unlock();
-    }
-    flushed.join();
+    blockIndex.flush();
     store.flush();
   }
 
@@ -387,7 +385,7 @@ public final class StoreDatabase implements Database {
     try {
       scheduler.awaitUntil(
           () -> !scheduler.isWriting() && !scheduler.hasLarge() && !groups.hasQueued());
-      locations.close();
+      blockIndex.close();
     } finally {
       lock.unlock();
     }

@@ -34,6 +34,7 @@ import io.defradb.db.fetch.StoreCommits;
 import io.defradb.db.fetch.StoreReader;
 import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.index.IndexBuilder;
+import io.defradb.db.location.BlockFinder;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -53,7 +54,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -92,6 +92,7 @@ final class StoreTransaction implements Transaction {
       long id,
       long began,
       Overlay overlay,
+      BlockFinder blocks,
       CatalogState state,
       Origin origin) {
     this.database = database;
@@ -110,7 +111,8 @@ final class StoreTransaction implements Transaction {
             collection -> UniqueIndexRule.require(this, collection),
             collection -> UniqueIndexRule.requireForKey(this, collection));
     this.reader =
-        new StoreCommits(overlay, catalog, commits, database.blockCache(), database.lastSeq());
+        new StoreCommits(
+            overlay, catalog, blocks, commits, database.blockCache(), database.lastSeq());
     this.accessStore = database.accessStore(overlay);
     ExternalAccess external = database.externalAccess();
     this.session = external == null ? null : external.within(this);
@@ -125,7 +127,8 @@ final class StoreTransaction implements Transaction {
         new ApplyContext(
             overlay,
             catalog,
-            versionId -> catalog.state().versionNumbers().getOrDefault(versionId, 0),
+            catalog,
+            blocks,
             database.settings().indexes(),
             database.settings().clock(),
             origin,
@@ -261,9 +264,8 @@ final class StoreTransaction implements Transaction {
     return removal != null;
   }
 
-  /** Returns the blocks of the log values that this transaction deletes, by sequence number. */
-  Map<Long, List<Cid>> removedValues() {
-    return removal == null ? Map.of() : removal.log().values();
+  BlockFinder blocks() {
+    return target.blocks();
   }
 
   @Override
@@ -519,7 +521,7 @@ final class StoreTransaction implements Transaction {
 
   @Override
   public LogReader log() {
-    return new LogReader(overlay.snapshot());
+    return blocks().log();
   }
 
   @Override

@@ -24,7 +24,8 @@ import java.util.function.IntConsumer;
  * @param steps the first one upgrades from version 1 to 2
  */
 public record StoreFormat(List<FormatStep> steps) {
-  public static final StoreFormat CURRENT = new StoreFormat(List.of(new SharedBlocksStep()));
+  public static final StoreFormat CURRENT =
+      new StoreFormat(List.of(new SharedBlocksStep(), new FramesStep()));
 
   private static final byte[] VERSION_KEY = {'f'};
 

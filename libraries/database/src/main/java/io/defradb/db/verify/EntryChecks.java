@@ -5,15 +5,15 @@ import io.defradb.dag.BlockCodec;
 import io.defradb.dag.SignatureCheck;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.index.IndexEntries;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.StoredFields;
-import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogCodec;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogRecord;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.txn.Inspection;
 import io.defradb.db.write.WriteRules;
@@ -32,19 +32,23 @@ final class EntryChecks {
   private final SignatureCheck signatures = new SignatureCheck();
 
   Optional<Finding> log(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
-    long seq = LogKeys.seq(key);
-    CommitPack pack = StoredBlocks.decode(seq, value);
-    for (int place = 0; place < pack.size(); place++) {
-      Cid cid = pack.cid(place);
-      if (!new BlockLocation(seq, place).equals(blocks.location(cid)) && blocks.raw(cid) == null) {
-        return block(cid, "its location is missing or wrong");
+    return StoredBlocks.decode(LogKeys.seq(key), value).records().stream()
+        .flatMap(record -> record(view, blocks, record).stream())
+        .findFirst();
+  }
+
+  private Optional<Finding> record(Inspection view, StoredBlocks blocks, LogRecord record) {
+    blocks.prefer(record);
+    for (EncodedBlock stored : record.blocks()) {
+      if (!view.blocks().isIndexed(stored.cid(), record)) {
+        return block(stored.cid(), "its location is missing or wrong");
       }
-      if (BlockCodec.isCommit(pack.block(place))
-          && !isSigned(BlockCodec.read(pack.block(place)), blocks)) {
-        return block(cid, "its signature is missing or invalid");
+      if (BlockCodec.isCommit(stored.bytes())
+          && !isSigned(BlockCodec.read(stored.bytes()), blocks)) {
+        return block(stored.cid(), "its signature is missing or invalid");
       }
     }
-    return CommitPack.entries(seq, value).stream()
+    return record.entries().stream()
         .flatMap(
             entry ->
                 view
@@ -77,7 +81,7 @@ final class EntryChecks {
       List<Cid> heads = view.transaction().commits().collectionHeads(collection);
       return !heads.isEmpty()
               && Stream.concat(heads.stream(), entry.heads().stream())
-                  .allMatch(cid -> blocks.location(cid) != null)
+                  .allMatch(cid -> view.blocks().seq(cid) != 0)
           ? Optional.empty()
           : Optional.of(
               new Finding(
@@ -104,13 +108,6 @@ final class EntryChecks {
                 record == null ? "it is missing" : "it lacks a commit of the log"));
   }
 
-  static Optional<Finding> location(
-      Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
-    return key.length == Cid.DIGEST_BYTES && blocks.raw(cid(key)) == null
-        ? block(cid(key), "the log lacks it")
-        : Optional.empty();
-  }
-
   static Optional<Finding> document(
       Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
     CollectionVersion collection = view.collectionOf(key).orElse(null);
@@ -118,9 +115,10 @@ final class EntryChecks {
       return Optional.empty();
     }
     DocId docId = DocumentKey.docId(key);
-    DocumentRecord record = DocumentRecord.decode(value);
+    DocumentRecord record = view.record(key, value);
     Optional<String> difference;
     try {
+      blocks.prefer(view.blocks().log().record(record.lastSeq()).orElse(null));
       difference =
           view.markers(collection, docId).isErased()
               ? Optional.of("it was erased")
@@ -162,7 +160,7 @@ final class EntryChecks {
     byte[] record = view.overlay().get(ColumnFamilies.STATE, view.key(collection, docId));
     return record != null
             && view.indexEntries(collection)
-                .of(docId, DocumentRecord.decode(record))
+                .of(docId, DocumentRecord.decodeValues(record))
                 .contains(Bytes.wrap(key))
         ? Optional.empty()
         : Optional.of(
@@ -171,9 +169,11 @@ final class EntryChecks {
 
   /** Checks a block that is stored under its digest. */
   static Optional<Finding> digest(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
-    return BlockCodec.cid(value).equals(cid(key))
+    Cid cid = BlockCodec.cid(value);
+    return Arrays.equals(key, cid.digest().unsafeArray())
+            || Arrays.equals(key, view.overlay().snapshot().mask().key(cid))
         ? Optional.empty()
-        : block(cid(key), "it does not match its CID");
+        : block(cid, "it does not match its CID");
   }
 
   static Optional<Finding> image(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
@@ -187,10 +187,6 @@ final class EntryChecks {
         : Optional.of(LostDocument.decode(Arrays.copyOfRange(key, 1, key.length), value))
             .filter(lost -> lost.isMissing(view.transaction()))
             .map(lost -> lost.toFinding(view));
-  }
-
-  private static Cid cid(byte[] digest) {
-    return new Cid(Cid.DAG_CBOR, Bytes.wrap(digest));
   }
 
   private static Optional<Finding> block(Cid cid, String detail) {

@@ -59,7 +59,7 @@ public final class Pages {
   private void read(Inspection view, ColumnFamily column, byte[] start, Visitor visitor) {
     Function<KeyRange, Cursor> open =
         range -> view.overlay().snapshot().cursor(column, range, false);
-    var blocks = new StoredBlocks(view.overlay().snapshot(), bytes -> readBytes += bytes);
+    var blocks = new StoredBlocks(view.blocks(), bytes -> readBytes += bytes);
     byte[] next = start;
     try (Cursor entries = open.apply(new KeyRange(start, null))) {
       for (int count = 0; count < ENTRIES_MAX && readBytes < BYTES_MAX; count++) {

@@ -46,7 +46,7 @@ public final class Replay {
   private final CollectionVersion collection;
   private final List<CollectionVersion> versions;
   private final DocumentRecord stored;
-  private final DocumentRecord replayed = DocumentRecord.create();
+  private final DocumentRecord replayed;
   private final boolean isCut;
   private final boolean hasOtherValues;
   private final Set<String> withoutKey = new HashSet<>();
@@ -68,6 +68,7 @@ public final class Replay {
     this.collection = collection;
     this.versions = view.catalog().versionsOf(collection.collectionId());
     this.stored = stored;
+    this.replayed = DocumentRecord.create(docId, view.catalog());
     this.isCut = view.markers(collection, docId).cut() != null;
     this.hasOtherValues =
         !collection.isActive()
@@ -153,8 +154,7 @@ public final class Replay {
   }
 
   private DocumentState state(CollectionVersion version) {
-    return new DocumentState(
-        version, replayed, id -> view.catalog().versionNumbers().getOrDefault(id, 0));
+    return new DocumentState(version, replayed, view.catalog()::number);
   }
 
   /** Returns what differs between the record and the history; empty if they agree. */

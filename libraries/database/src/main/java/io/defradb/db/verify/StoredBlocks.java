@@ -2,15 +2,14 @@ package io.defradb.db.verify;
 
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
-import io.defradb.db.keys.BlockLocation;
-import io.defradb.db.keys.ColumnFamilies;
-import io.defradb.db.log.CommitPack;
+import io.defradb.db.location.BlockFinder;
+import io.defradb.db.log.EncodedBlock;
+import io.defradb.db.log.Frame;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogRecord;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
-import io.defradb.storage.Snapshot;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -20,59 +19,61 @@ import org.jspecify.annotations.Nullable;
  * For one thread.
  */
 public final class StoredBlocks {
-  private final Snapshot snapshot;
+  private final BlockFinder finder;
   private final LongConsumer onRead;
-  private long lastSeq;
-  private @Nullable CommitPack last;
+  private @Nullable LogRecord last;
 
-  StoredBlocks(Snapshot snapshot, LongConsumer onRead) {
-    this.snapshot = snapshot;
+  StoredBlocks(BlockFinder finder, LongConsumer onRead) {
+    this.finder = finder;
     this.onRead = onRead;
   }
 
   /** Decodes a value of the log. Throws CORRUPT unless it has the commits that its entries name. */
-  public static CommitPack decode(long seq, byte[] value) {
-    CommitPack pack = CommitPack.decode(value);
-    List<Cid> cids = pack.cids();
-    for (LogEntry entry : CommitPack.entries(seq, value)) {
-      if (!cids.isEmpty() && entry.cid() != null && !cids.contains(entry.cid())) {
-        throw new DefraException(
-            ErrorCode.CORRUPT, "a block does not match its CID", "CID", entry.cid());
+  public static Frame decode(long key, byte[] value) {
+    Frame frame = Frame.decode(key, value);
+    for (LogRecord record : frame.records()) {
+      List<Cid> cids = record.cids();
+      for (LogEntry entry : record.entries()) {
+        if (!cids.isEmpty() && entry.cid() != null && !cids.contains(entry.cid())) {
+          throw new DefraException(
+              ErrorCode.CORRUPT, "a block does not match its CID", "CID", entry.cid());
+        }
       }
     }
-    return pack;
+    return frame;
   }
 
-  /** Returns the newest location of a block, if it has one. */
-  @Nullable BlockLocation location(Cid cid) {
-    byte[] stored = snapshot.get(ColumnFamilies.CID, BlockLocation.key(cid));
-    return stored == null ? null : BlockLocation.decode(stored);
+  /** Searches a record first, which saves the look-ups of its blocks. */
+  void prefer(@Nullable LogRecord record) {
+    last = record;
   }
 
-  /** Returns the bytes of a block, or {@code null} if they are not at its location. */
+  /** Returns the bytes of a block, or {@code null} if it cannot be found. */
   public byte @Nullable [] raw(Cid cid) {
-    BlockLocation location = location(cid);
-    if (location == null) {
+    EncodedBlock block = find(cid);
+    return block == null ? null : block.bytes();
+  }
+
+  private @Nullable EncodedBlock find(Cid cid) {
+    EncodedBlock block = last == null ? null : last.block(cid);
+    if (block != null) {
+      return block;
+    }
+    LogRecord record = finder.record(cid);
+    if (record == null) {
       return null;
     }
-    if (last == null || location.seq() != lastSeq) {
-      byte[] value = snapshot.get(LogKeys.ENTRIES, LogKeys.seq(location.seq()));
-      if (value == null) {
-        return null;
-      }
-      onRead.accept(value.length);
-      last = CommitPack.decode(value);
-      lastSeq = location.seq();
-    }
-    return last.holds(location.place(), cid) ? last.block(location.place()) : null;
+    onRead.accept(record.storedBytes());
+    last = record;
+    return record.block(cid);
   }
 
   /** Returns a commit or a field's block. Throws BLOCK_NOT_FOUND. */
   Block require(Cid cid) {
-    byte[] raw = raw(cid);
-    if (raw == null) {
+    EncodedBlock block = find(cid);
+    if (block == null) {
       throw new DefraException(ErrorCode.BLOCK_NOT_FOUND, "a block is missing", "CID", cid);
     }
-    return BlockCodec.read(raw);
+    return block.commit() == null ? BlockCodec.read(block.bytes()) : block.commit();
   }
 }

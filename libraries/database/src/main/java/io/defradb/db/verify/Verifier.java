@@ -56,7 +56,7 @@ public final class Verifier {
     scan(database, ColumnFamilies.ENCRYPTION, "document keys", EntryChecks::digest);
     scan(database, ColumnFamilies.PENDING, "pending blocks", EntryChecks::digest);
     scan(database, LogKeys.ENTRIES, "commits", new EntryChecks()::log);
-    scan(database, ColumnFamilies.CID, "block locations", EntryChecks::location);
+    scan(database, ColumnFamilies.BLOCK_INDEX, "block locations", readable);
     scan(database, LogKeys.IMAGES, "change images", EntryChecks::image);
     scan(database, ColumnFamilies.STATE, "documents", EntryChecks::document);
     scan(database, ColumnFamilies.INDEX, "index entries", EntryChecks::index);

@@ -4,7 +4,7 @@ import io.defradb.crypto.Signer;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.SignatureBlock;
-import io.defradb.db.apply.Commit;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.identity.PublicIdentity;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -86,12 +86,12 @@ public final class BlockFactory {
   }
 
   /** An encoded block, and its signature block if it is signed. */
-  record Made(Cid cid, byte[] bytes, Commit.@Nullable Encoded signature) {
-    void addTo(List<Commit.Encoded> blocks) {
+  record Made(Cid cid, byte[] bytes, Block block, @Nullable EncodedBlock signature) {
+    void addTo(List<EncodedBlock> blocks) {
       if (signature != null) {
         blocks.add(signature); // first, so that the log need not store its CID twice
       }
-      blocks.add(new Commit.Encoded(cid, bytes));
+      blocks.add(new EncodedBlock(cid, bytes, block));
     }
   }
 
@@ -99,7 +99,7 @@ public final class BlockFactory {
     byte[] unsigned = BlockCodec.encode(block);
     Author current = author;
     if (current == null || !isSigned) {
-      return new Made(BlockCodec.cid(unsigned), unsigned, null);
+      return new Made(BlockCodec.cid(unsigned), unsigned, block, null);
     }
     byte[] signature =
         new SignatureBlock(
@@ -107,7 +107,8 @@ public final class BlockFactory {
             .encode();
     Cid cid = BlockCodec.cid(signature);
     byte[] bytes = BlockCodec.withSignature(block, unsigned, cid);
-    return new Made(BlockCodec.cid(bytes), bytes, new Commit.Encoded(cid, signature));
+    var signed = new Block(block.delta(), block.heads(), block.links(), block.encryption(), cid);
+    return new Made(BlockCodec.cid(bytes), bytes, signed, new EncodedBlock(cid, signature, null));
   }
 
   /**

@@ -2,12 +2,9 @@ package io.defradb.db.write;
 
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.apply.CommitList;
-import io.defradb.db.keys.BlockLocation;
-import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.Head;
-import io.defradb.db.log.CommitPack;
-import io.defradb.db.log.LogKeys;
-import io.defradb.db.overlay.Overlay;
+import io.defradb.db.location.BlockFinder;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
@@ -21,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class ChainKeys {
-  private final Overlay overlay;
+  private final BlockFinder blocks;
   private final CommitList commits;
   private final DeltaKeys keys;
 
-  ChainKeys(Overlay overlay, CommitList commits, DeltaKeys keys) {
-    this.overlay = overlay;
+  ChainKeys(BlockFinder blocks, CommitList commits, DeltaKeys keys) {
+    this.blocks = blocks;
     this.commits = commits;
     this.keys = keys;
   }
@@ -55,14 +52,7 @@ final class ChainKeys {
     if (own != null) {
       return BlockCodec.isCommit(own) ? BlockCodec.decode(own).encryption() : null;
     }
-    byte[] pointer = overlay.getUntracked(ColumnFamilies.CID, BlockLocation.key(cid));
-    if (pointer == null) {
-      return null;
-    }
-    BlockLocation location = BlockLocation.decode(pointer);
-    byte[] pack = overlay.getUntracked(LogKeys.ENTRIES, LogKeys.seq(location.seq()));
-    return pack == null
-        ? null
-        : BlockCodec.decode(CommitPack.decode(pack).block(location.place())).encryption();
+    EncodedBlock stored = blocks.block(cid);
+    return stored == null ? null : BlockCodec.decode(stored.bytes()).encryption();
   }
 }

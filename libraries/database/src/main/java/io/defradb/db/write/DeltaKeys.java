@@ -3,7 +3,6 @@ package io.defradb.db.write;
 import io.defradb.crypto.AesGcm;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.EncryptionBlock;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
@@ -42,7 +41,7 @@ final class DeltaKeys {
     Bytes key = Bytes.wrap(random.encryptionKey(docId, fieldName == null ? "" : fieldName));
     byte[] block = new EncryptionBlock(docId, fieldName, key).encode();
     Cid cid = BlockCodec.cid(block);
-    overlay.put(ColumnFamilies.ENCRYPTION, BlockLocation.key(cid), block);
+    overlay.put(ColumnFamilies.ENCRYPTION, cid.digest().unsafeArray(), block);
     return new DeltaKey(cid, key);
   }
 
@@ -60,7 +59,7 @@ final class DeltaKeys {
 
   /** Returns the key in a stored encryption block, or {@code null} if it is missing. */
   @Nullable DeltaKey find(Cid cid) {
-    byte[] block = overlay.getUntracked(ColumnFamilies.ENCRYPTION, BlockLocation.key(cid));
+    byte[] block = overlay.getUntracked(ColumnFamilies.ENCRYPTION, cid.digest().unsafeArray());
     return block == null ? null : new DeltaKey(cid, EncryptionBlock.decode(block).key());
   }
 

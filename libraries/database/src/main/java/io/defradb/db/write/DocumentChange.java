@@ -7,10 +7,10 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.LocalState;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CollectionApplier;
-import io.defradb.db.apply.Commit;
 import io.defradb.db.apply.DocumentApplier;
 import io.defradb.db.apply.HeadSet;
 import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.ValueCbor;
@@ -38,7 +38,7 @@ final class DocumentChange {
   private final boolean isCreate;
   private final EncryptionChoice encryption;
   private final DocumentApplier applier;
-  private final List<Commit.Encoded> blocks = new ArrayList<>();
+  private final List<EncodedBlock> blocks = new ArrayList<>();
   private final List<DagLink> links = new ArrayList<>();
   private final DeltaKeys.@Nullable DeltaKey documentKey;
 
@@ -143,11 +143,11 @@ final class DocumentChange {
     if (isApplied.test(commit.made().cid())) {
       return;
     }
-    List<Commit.Encoded> encoded = new ArrayList<>();
+    List<EncodedBlock> encoded = new ArrayList<>();
     for (SharedIncrement.Field field : commit.fields()) {
       if (!isApplied.test(field.made().cid())) {
         field.made().addTo(encoded);
-        applier.state().applyField(field.made().cid(), field.block(), field.plain());
+        applier.state().applyField(field.made().cid(), field.made().block(), field.plain());
       }
     }
     commit.made().addTo(encoded);
@@ -187,7 +187,7 @@ final class DocumentChange {
       BlockFactory.Made block = encoded.get(i);
       block.addTo(blocks);
       links.add(new DagLink(names.get(i), block.cid()));
-      applier.state().applyField(block.cid(), made.get(i), plain.get(i));
+      applier.state().applyField(block.cid(), block.block(), plain.get(i));
     }
   }
 
@@ -278,7 +278,7 @@ final class DocumentChange {
             key == null ? null : key.cid(),
             null);
     BlockFactory.Made made = tools.blocks().make(block, true);
-    List<Commit.Encoded> encoded = new ArrayList<>();
+    List<EncodedBlock> encoded = new ArrayList<>();
     made.addTo(encoded);
     chain.apply(made.cid(), block, encoded, tools.blocks().did());
   }

@@ -19,7 +19,7 @@ final class DuplicateErrors {
       Collection<FieldInput.Written> fields,
       byte[] stored,
       ProtectedWrites protection) {
-    DocumentRecord record = DocumentRecord.decode(stored);
+    DocumentRecord record = DocumentRecord.decodeValues(stored);
     if (record.isDeleted()) {
       return exists(ErrorCode.DOCUMENT_EXISTS, docId)
           .with(

@@ -106,7 +106,7 @@ public final class StoreWriter implements DocumentWriter {
         new DocumentChange.Tools(
             settings.blocks(),
             keys,
-            new ChainKeys(overlay, target.commits(), keys),
+            new ChainKeys(target.blocks(), target.commits(), keys),
             finder.local(),
             random);
     this.keyed = new KeyedWrites(this, target, finder, random, embeddings, migrations);
@@ -359,7 +359,7 @@ public final class StoreWriter implements DocumentWriter {
         || !isAllowed(collection, docId, DocumentAccess.Permission.UPDATE)) {
       throw notFound();
     }
-    DocumentRecord record = DocumentRecord.decode(stored);
+    DocumentRecord record = target.decode(docId, stored);
     if (record.isDeleted()) {
       throw notFound();
     }
@@ -406,7 +406,7 @@ public final class StoreWriter implements DocumentWriter {
         || !isAllowed(collection, docId, DocumentAccess.Permission.DELETE)) {
       throw notFound();
     }
-    DocumentRecord record = DocumentRecord.decode(stored);
+    DocumentRecord record = target.decode(docId, stored);
     if (record.isDeleted()) {
       throw new DefraException(
           ErrorCode.DOCUMENT_DELETED,

@@ -3,16 +3,25 @@ package io.defradb.storage.rocksdb;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.storage.ColumnFamily;
+import io.defradb.storage.ColumnRange;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.TableProperties;
 
 /**
  * Rewrites the files of a store without its deleted entries. For one thread at a time, except
@@ -28,39 +37,40 @@ final class ManualCompaction {
   private static final long POLL_MILLIS = 50;
 
   private final RocksDbStore store;
-  private final List<ColumnFamily> columns;
   private final Path directory;
   private @Nullable CompactRangeOptions running;
   private boolean isCancelled;
 
-  ManualCompaction(RocksDbStore store, List<ColumnFamily> columns, Path directory) {
+  ManualCompaction(RocksDbStore store, Path directory) {
     this.store = store;
-    this.columns = columns;
     this.directory = directory;
   }
 
   /** See {@link io.defradb.storage.KeyValueStore#compact}. */
-  boolean compact() {
+  boolean compact(List<ColumnRange> ranges) {
     var isComplete = new AtomicBoolean();
     store.change(
         instance ->
             isComplete.set(awaitOlderSnapshots(instance, instance.sequence(), COMPACT_POLLS_MAX)));
-    compactColumns();
+    compactRanges(ranges);
     return isComplete.get();
   }
 
-  private void compactColumns() {
+  private void compactRanges(List<ColumnRange> ranges) {
     store.flush();
-    for (ColumnFamily column : columns) {
-      if (column.access() != ColumnFamily.Access.RUNS) {
-        store.change(instance -> compact(instance, column));
+    for (ColumnRange range : ranges) {
+      if (range.column().access() != ColumnFamily.Access.RUNS) {
+        store.change(instance -> compact(instance, range));
       }
     }
   }
 
-  private void compact(RocksDbInstance instance, ColumnFamily column)
+  private void compact(RocksDbInstance instance, ColumnRange range)
       throws RocksDBException, IOException {
-    requireSpace(instance, column);
+    if (range.column().access() != ColumnFamily.Access.RETIRED) {
+      requireSpace(instance, range);
+    }
+    byte[] from = range.keys().from();
     try (var options = new CompactRangeOptions()) {
       options
           .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
@@ -68,7 +78,13 @@ final class ManualCompaction {
       try {
         setRunning(options);
         requireNotCancelled();
-        instance.database().compactRange(instance.family(column), null, null, options);
+        instance
+            .database()
+            .compactRange(
+                instance.family(range.column()),
+                from.length == 0 ? null : from,
+                range.keys().to(),
+                options);
       } catch (RocksDBException failure) {
         requireNotCancelled();
         throw failure;
@@ -79,13 +95,12 @@ final class ManualCompaction {
   }
 
   /** Rejects a compaction that would fill the disk, because that stops all writes. */
-  private void requireSpace(RocksDbInstance instance, ColumnFamily column)
+  private void requireSpace(RocksDbInstance instance, ColumnRange range)
       throws RocksDBException, IOException {
     long bytes = 0;
     long entries = 0;
     long deletions = 0;
-    for (var table :
-        instance.database().getPropertiesOfAllTables(instance.family(column)).values()) {
+    for (TableProperties table : tables(instance, range)) {
       bytes += table.getDataSize();
       entries += table.getNumEntries() - table.getNumDeletions();
       deletions += table.getNumDeletions();
@@ -100,10 +115,28 @@ final class ManualCompaction {
     }
   }
 
+  private static Collection<TableProperties> tables(RocksDbInstance instance, ColumnRange range)
+      throws RocksDBException {
+    ColumnFamilyHandle family = instance.family(range.column());
+    byte[] to = range.keys().to();
+    // RocksDB's Java binding of getPropertiesOfTablesInRange returns an object of another class.
+    Set<String> names =
+        instance.database().getColumnFamilyMetaData(family).levels().stream()
+            .flatMap(level -> level.files().stream())
+            .filter(file -> Arrays.compareUnsigned(file.largestKey(), range.keys().from()) >= 0)
+            .filter(file -> to == null || Arrays.compareUnsigned(file.smallestKey(), to) < 0)
+            .map(file -> new File(file.fileName()).getName())
+            .collect(Collectors.toSet());
+    return instance.database().getPropertiesOfAllTables(family).entrySet().stream()
+        .filter(table -> names.contains(new File(table.getKey()).getName()))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
   /** See {@link io.defradb.storage.KeyValueStore#scrub}. */
-  void scrub() {
+  void scrub(List<ColumnFamily> columns) {
     store.change(this::awaitSnapshots);
-    compactColumns();
+    compactRanges(ColumnRange.all(columns));
     store.change(this::awaitSnapshots); // their cursors keep the replaced files
     store.change(this::replaceManifest);
   }

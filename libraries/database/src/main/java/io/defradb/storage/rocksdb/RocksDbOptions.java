@@ -9,8 +9,6 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
-import org.rocksdb.CompactionOptionsUniversal;
-import org.rocksdb.CompactionStyle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DataBlockIndexType;
@@ -31,21 +29,6 @@ final class RocksDbOptions implements AutoCloseable {
   private static final long MIB = 1024 * 1024;
   private static final double BLOOM_BITS_PER_KEY = 10;
   private static final int LEVEL0_FILES_MAX = 36;
-
-  /** Number of sorted runs with permanent entries. A look-up searches one after the other. */
-  private static final int KEPT_FILES = 16;
-
-  /**
-   * Number of files at which writers wait. It is high, because an occasional merge of nearly all
-   * files takes minutes.
-   */
-  private static final int KEPT_FILES_MAX = 1000;
-
-  /**
-   * Percentage of obsolete data at which all files are merged into one. Never reached, because
-   * entries do not change.
-   */
-  private static final int NEVER_ALL_PERCENT = 1_000_000;
 
   private static final long PENDING_COMPACTION_BYTES_MAX = 256 * 1024 * MIB;
 
@@ -136,7 +119,7 @@ final class RocksDbOptions implements AutoCloseable {
             .setTargetFileSizeBase(32 * MIB)
             .setMaxBytesForLevelBase(128 * MIB);
     switch (access) {
-      case POINT, KEPT, RUNS -> {
+      case POINT, DERIVED, RETIRED, RUNS -> {
         table
             .setFilterPolicy(bloom)
             .setBlockSize(4 * KIB)
@@ -146,9 +129,7 @@ final class RocksDbOptions implements AutoCloseable {
         options
             .setCompressionType(CompressionType.NO_COMPRESSION)
             .setLevel0FileNumCompactionTrigger(12); // filters make many files cheap to search
-        if (access == ColumnFamily.Access.KEPT) {
-          compactRarely(options);
-        }
+        options.setDisableAutoCompactions(access == ColumnFamily.Access.RETIRED);
       }
       case SCAN -> {
         table.setFilterPolicy(bloom).setBlockSize(16 * KIB);
@@ -165,24 +146,6 @@ final class RocksDbOptions implements AutoCloseable {
       }
     }
     return own(options.setTableFormatConfig(table));
-  }
-
-  /**
-   * Merges files of similar size when there are many, instead of level by level: an entry with a
-   * random key is then written two or three times, not six. Disables merging by age, which in this
-   * mode rewrites all files every month.
-   */
-  private void compactRarely(ColumnFamilyOptions options) {
-    var universal = own(new CompactionOptionsUniversal());
-    universal.setMaxSizeAmplificationPercent(NEVER_ALL_PERCENT);
-    options
-        .setCompactionStyle(CompactionStyle.UNIVERSAL)
-        .setCompactionOptionsUniversal(universal)
-        .setLevel0FileNumCompactionTrigger(KEPT_FILES)
-        .setLevel0SlowdownWritesTrigger(KEPT_FILES_MAX)
-        .setLevel0StopWritesTrigger(KEPT_FILES_MAX)
-        .setPeriodicCompactionSeconds(0)
-        .setTtl(0); // otherwise it replaces the period
   }
 
   <T extends AutoCloseable> T own(T closeable) {

@@ -4,6 +4,7 @@ import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
+import io.defradb.storage.memory.MemoryStore;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -40,6 +41,9 @@ final class RocksDbSnapshot implements Snapshot {
 
   @Override
   public byte @Nullable [] get(ColumnFamily columnFamily, byte[] key) {
+    if (isMissing(columnFamily)) {
+      return null;
+    }
     lease.acquire();
     try {
       return database.get(instance.family(columnFamily), options, key);
@@ -52,6 +56,9 @@ final class RocksDbSnapshot implements Snapshot {
 
   @Override
   public Cursor cursor(ColumnFamily columnFamily, KeyRange range, boolean isReverse) {
+    if (isMissing(columnFamily)) {
+      return new MemoryStore().snapshot().cursor(columnFamily, range, isReverse);
+    }
     ColumnFamilyHandle family = instance.family(columnFamily);
     lease.acquire();
     try {
@@ -60,6 +67,12 @@ final class RocksDbSnapshot implements Snapshot {
       lease.release();
       throw e;
     }
+  }
+
+  /** Returns whether an older store, which is open for reading only, lacks a column family. */
+  private boolean isMissing(ColumnFamily columnFamily) {
+    return columnFamily.access() == ColumnFamily.Access.DERIVED
+        && !instance.hasFamily(columnFamily.name());
   }
 
   @Override

@@ -6,7 +6,7 @@ import io.defradb.file.PrivateFiles;
 import io.defradb.storage.BootId;
 import io.defradb.storage.BulkWrite;
 import io.defradb.storage.ColumnFamily;
-import io.defradb.storage.Cursor;
+import io.defradb.storage.ColumnRange;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.StoreCheckpoint;
@@ -31,12 +31,6 @@ import org.rocksdb.RocksDBException;
  * object fails with STORAGE_FAILED and cannot crash the process.
  */
 public final class RocksDbStore implements KeyValueStore {
-  /**
-   * The name is not in RocksDB's form, because the file does not belong to the store until it is
-   * added.
-   */
-  static final String LOADED_FILE = "loaded.part";
-
   private final RocksDbOpener opener;
   private final FolderGuard guard;
   private final SpaceGuard space;
@@ -59,7 +53,7 @@ public final class RocksDbStore implements KeyValueStore {
     this.space = SpaceGuard.of(opener.directory(), opener.settings().reserveBytes());
     this.recovery = new StoreRecovery(opener, space, policy);
     this.logSync = new LogSync(recovery, opener.directory());
-    this.compaction = new ManualCompaction(this, opener.columns(), opener.directory());
+    this.compaction = new ManualCompaction(this, opener.directory());
   }
 
   /** Opens a store that must have all acknowledged writes; see the other method. */
@@ -165,23 +159,6 @@ public final class RocksDbStore implements KeyValueStore {
     recovery.writeBeforeOthers(batch);
   }
 
-  /** Writes the entries to a table file and adds it to the column family. */
-  @Override
-  public void bulkLoad(ColumnFamily columnFamily, Cursor entries) {
-    flush(); // the file bypasses the log, so it must not depend on entries that are only there
-    change(
-        instance -> {
-          try (ColumnFamilyOptions options = instance.optionsOf(columnFamily);
-              var file = new SstFile(opener.directory().resolve(LOADED_FILE), options)) {
-            if (file.fill(entries)) {
-              file.addTo(instance.database(), instance.family(columnFamily));
-              // The file's sequence number would hide the loss of writes since the flush.
-              recovery.acknowledged().note(instance.writeMarker(), false);
-            }
-          }
-        });
-  }
-
   /** Writes the changes to table files and adds them to their column families. */
   @Override
   public BulkWrite beginBulk() {
@@ -250,13 +227,18 @@ public final class RocksDbStore implements KeyValueStore {
   }
 
   @Override
-  public boolean compact() {
-    return compaction.compact();
+  public boolean compact(List<ColumnRange> ranges) {
+    return compaction.compact(ranges);
   }
 
   @Override
   public void scrub() {
-    compaction.scrub();
+    scrub(opener.columns());
+  }
+
+  @Override
+  public void scrub(List<ColumnFamily> columns) {
+    compaction.scrub(columns);
   }
 
   @Override

@@ -41,7 +41,12 @@ public final class SalvagedStore implements KeyValueStore {
         attempt(() -> opener.openReadOnly(WALRecoveryMode.PointInTimeRecovery));
     instance = opened == null ? attempt(opener::openDamaged) : opened;
     RocksDbInstance reader = instance;
-    if (reader != null && !columns.stream().allMatch(column -> reader.hasFamily(column.name()))) {
+    if (reader != null
+        && !columns.stream()
+            .allMatch(
+                column ->
+                    reader.hasFamily(column.name())
+                        || column.access() == ColumnFamily.Access.DERIVED)) {
       damage.add("the manifest lacks a column family");
       close();
     }

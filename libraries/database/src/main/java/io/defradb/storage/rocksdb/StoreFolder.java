@@ -24,6 +24,9 @@ import java.util.regex.Pattern;
  * such a directory must be rejected before it is opened.
  */
 public final class StoreFolder {
+  /** A temporary file that a program of store format 1 or 2 may have left. */
+  static final String LOADED_FILE = "loaded.part";
+
   private static final String CURRENT = "CURRENT";
 
   /**
@@ -48,7 +51,7 @@ public final class StoreFolder {
               + "|"
               + FormatFile.PART
               + "|"
-              + RocksDbStore.LOADED_FILE
+              + LOADED_FILE
               + "|"
               + MetadataFile.NAME
               + "(\\.part)?");
@@ -186,7 +189,7 @@ public final class StoreFolder {
     new StoreReplacement(directory).discard();
     ScratchStore.clear(directory);
     RocksDbCheckpoint.clear(directory);
-    Files.deleteIfExists(directory.resolve(RocksDbStore.LOADED_FILE));
+    Files.deleteIfExists(directory.resolve(LOADED_FILE));
     Files.deleteIfExists(directory.resolve(FormatFile.PART));
     if (!LargeWrite.isDecided(directory)) {
       LargeWrite.clear(directory);

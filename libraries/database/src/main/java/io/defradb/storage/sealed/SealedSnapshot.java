@@ -2,6 +2,7 @@ package io.defradb.storage.sealed;
 
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
+import io.defradb.storage.DigestMask;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
 import org.jspecify.annotations.Nullable;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Wraps a snapshot of a key-value store that is encrypted at rest, and decrypts values when they
  * are read.
  */
-record SealedSnapshot(Snapshot snapshot, ValueSealer sealer) implements Snapshot {
+record SealedSnapshot(Snapshot snapshot, ValueSealer sealer, DigestMask mask) implements Snapshot {
   @Override
   public byte @Nullable [] get(ColumnFamily columnFamily, byte[] key) {
     byte[] sealed = snapshot.get(columnFamily, key);

@@ -1,10 +1,12 @@
 package io.defradb.storage.sealed;
 
+import io.defradb.crypto.Hmac;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.storage.BulkWrite;
 import io.defradb.storage.ColumnFamily;
-import io.defradb.storage.Cursor;
+import io.defradb.storage.ColumnRange;
+import io.defradb.storage.DigestMask;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.StoreCheckpoint;
@@ -31,6 +33,9 @@ public final class SealedStore implements KeyValueStore {
   /** The column family for records about the encryption; nothing else is written there. */
   public static final ColumnFamily COLUMN = new ColumnFamily("seal", 255, ColumnFamily.Access.RUNS);
 
+  /** It is shorter than any input from which the same key derives a part of an index entry. */
+  private static final Bytes MASK_INFO = Bytes.utf8("mask");
+
   private final KeyValueStore store;
 
   /** Shared by all writes, and exclusive while the key changes or values are encrypted again. */
@@ -39,11 +44,13 @@ public final class SealedStore implements KeyValueStore {
   /** The sealers of the open bulk writes. */
   private final Map<Object, ValueSealer> bulks = new ConcurrentHashMap<>();
 
+  private final DigestMask mask;
   private volatile StoreKeys keys;
   private volatile ValueSealer sealer;
 
   private SealedStore(KeyValueStore store, StoreKeys keys, ValueSealer sealer) {
     this.store = store;
+    this.mask = new DigestMask(Hmac.sha256(keys.indexKey().toArray(), MASK_INFO.toArray()));
     this.keys = keys;
     this.sealer = sealer;
   }
@@ -75,7 +82,7 @@ public final class SealedStore implements KeyValueStore {
       ValueSealer before = sealer;
       Snapshot snapshot = store.snapshot();
       if (before.equals(sealer)) { // otherwise neither sealer may know all epochs of the snapshot
-        return new SealedSnapshot(snapshot, before);
+        return new SealedSnapshot(snapshot, before, mask);
       }
       snapshot.close();
     }
@@ -122,15 +129,6 @@ public final class SealedStore implements KeyValueStore {
       }
     }
     return sealed;
-  }
-
-  @Override
-  public void bulkLoad(ColumnFamily columnFamily, Cursor entries) {
-    if (columnFamily.isSealed()) {
-      KeyValueStore.super.bulkLoad(columnFamily, entries);
-    } else {
-      store.bulkLoad(columnFamily, entries);
-    }
   }
 
   @Override
@@ -205,8 +203,13 @@ public final class SealedStore implements KeyValueStore {
   }
 
   @Override
-  public boolean compact() {
-    return store.compact();
+  public boolean compact(List<ColumnRange> ranges) {
+    return store.compact(ranges);
+  }
+
+  @Override
+  public void scrub(List<ColumnFamily> columns) {
+    store.scrub(columns);
   }
 
   @Override
@@ -239,6 +242,11 @@ public final class SealedStore implements KeyValueStore {
    */
   public byte[] indexKey() {
     return keys.indexKey().toArray();
+  }
+
+  /** See {@link Snapshot#mask}. */
+  public DigestMask mask() {
+    return mask;
   }
 
   KeyValueStore below() {

@@ -9,7 +9,6 @@ import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
 import io.defradb.dag.EncryptionBlock;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.Head;
@@ -148,7 +147,7 @@ final class ReplayedDocument {
     if (encryption == null) {
       return data;
     }
-    byte[] key = snapshot.get(ColumnFamilies.ENCRYPTION, BlockLocation.key(encryption));
+    byte[] key = snapshot.get(ColumnFamilies.ENCRYPTION, encryption.digest().unsafeArray());
     assertThat(key).as("key %s", encryption).isNotNull();
     byte[] sealed = data.unsafeArray();
     return Bytes.wrap(

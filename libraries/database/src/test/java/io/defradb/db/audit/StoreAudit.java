@@ -10,14 +10,17 @@ import io.defradb.db.Database;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.catalog.CatalogState;
+import io.defradb.db.catalog.CatalogStore;
 import io.defradb.db.index.SystemIndexes;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogImage;
 import io.defradb.db.log.LogReader;
+import io.defradb.db.log.LogRecord;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.multiformats.Bytes;
@@ -25,7 +28,6 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
-import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
@@ -76,9 +78,6 @@ public final class StoreAudit {
     try (Transaction transaction = database.begin(true);
         Snapshot snapshot = store.snapshot()) {
       long entries = checkLog(transaction, snapshot);
-      assertThat(count(snapshot, ColumnFamilies.CID))
-          .as("places of blocks, and how far they go")
-          .isLessThanOrEqualTo(blockCount + 1);
       checkRecords(transaction, snapshot);
       checkCollectionHeads(transaction);
       checkIndexes(transaction, snapshot);
@@ -108,20 +107,20 @@ public final class StoreAudit {
 
   private void checkEntry(
       LogEntry entry, LogReader log, Snapshot snapshot, Transaction transaction) {
-    CommitPack pack = log.pack(entry.seq()).orElseThrow();
+    LogRecord record = log.record(entry.seq()).orElseThrow();
     Map<Cid, byte[]> blocks = new HashMap<>();
-    for (int i = 0; i < pack.size(); i++) {
-      Cid cid = BlockCodec.cid(pack.block(i));
+    for (EncodedBlock stored : record.blocks()) {
+      Cid cid = BlockCodec.cid(stored.bytes());
       assertThat(transaction.commits().entry(cid)).as("entry of %s", cid).isPresent();
       long place = transaction.commits().entry(cid).orElseThrow().seq();
-      if (place != entry.seq() && pack.entryCount() == 2) {
+      if (place != entry.seq() && record.entries().size() == 2) {
         continue; // it arrived with the other entry
       }
       assertThat(place <= entry.seq() || isDropped(entry, transaction))
           .as("only a dropped collection leaves %s to a later entry", cid)
           .isTrue();
-      assertThat(transaction.commits().raw(cid)).isEqualTo(Bytes.wrap(pack.block(i)));
-      blocks.put(cid, pack.block(i));
+      assertThat(transaction.commits().raw(cid)).isEqualTo(Bytes.wrap(stored.bytes()));
+      blocks.put(cid, stored.bytes());
     }
     blockCount += blocks.size();
     switch (entry.kind()) {
@@ -218,6 +217,7 @@ public final class StoreAudit {
 
   private void checkRecords(Transaction transaction, Snapshot snapshot) {
     Set<DocId> stored = new HashSet<>();
+    CatalogState catalog = CatalogStore.load(snapshot);
     try (Cursor cursor = snapshot.cursor(ColumnFamilies.STATE, KeyRange.ALL, false)) {
       while (cursor.next()) {
         DocId docId = DocumentKey.docId(cursor.key());
@@ -225,7 +225,7 @@ public final class StoreAudit {
         assertThat(expected).as("commits of %s", docId).isNotNull();
         String collectionId =
             transaction.catalog().collectionId(DocumentKey.collection(cursor.key())).orElseThrow();
-        DocumentRecord record = DocumentRecord.decode(cursor.value());
+        DocumentRecord record = DocumentRecord.decode(cursor.value(), docId, catalog);
         expected.requireEqual(record, active(transaction, collectionId));
         Tip tip = transaction.commits().tip(active(transaction, collectionId), docId).orElseThrow();
         assertThat(tip.seq()).as("last entry of %s", docId).isEqualTo(expected.lastSeq());
@@ -340,15 +340,5 @@ public final class StoreAudit {
       }
     }
     throw new AssertionError("no field " + fieldName);
-  }
-
-  private static long count(Snapshot snapshot, ColumnFamily columnFamily) {
-    long count = 0;
-    try (Cursor cursor = snapshot.cursor(columnFamily, KeyRange.ALL, false)) {
-      while (cursor.next()) {
-        count++;
-      }
-    }
-    return count;
   }
 }

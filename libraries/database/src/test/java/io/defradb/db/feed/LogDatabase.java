@@ -12,7 +12,7 @@ import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.FrameWriter;
 import io.defradb.db.log.LogCodec;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogImage;
@@ -80,10 +80,9 @@ final class LogDatabase implements Database {
               false,
               false,
               List.of());
-      batch.put(
-          LogKeys.ENTRIES,
-          LogKeys.seq(seq),
-          CommitPack.encode(List.of(entry), 0, List.of(), List.of()));
+      var frame = new FrameWriter();
+      frame.add(seq, List.of(entry), 0, List.of(), false);
+      batch.put(LogKeys.ENTRIES, LogKeys.seq(seq), frame.finish(seq));
       var fields = new TreeMap<>(Map.of("age", Bytes.wrap(new byte[] {(byte) change.age})));
       batch.put(LogKeys.IMAGES, LogKeys.seq(seq), LogCodec.encode(new LogImage(fields, null)));
     }

@@ -1,17 +1,13 @@
 package io.defradb.db.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.document.DocId;
-import io.defradb.error.DefraException;
-import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.testing.Seeds;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -25,16 +21,6 @@ class LogCodecPropertyTest {
 
   @ParameterizedTest(name = "seed {0}")
   @Seeds(count = 3)
-  void entriesComeBackAsTheyWere(long seed) {
-    var random = new Random(seed);
-    for (int i = 0; i < 300; i++) {
-      LogEntry entry = entry(random);
-      assertThat(decode(entry.seq(), LogCodec.encode(entry))).isEqualTo(entry);
-    }
-  }
-
-  @ParameterizedTest(name = "seed {0}")
-  @Seeds(count = 3)
   void imagesComeBackAsTheyWere(long seed) {
     var random = new Random(seed);
     for (int i = 0; i < 300; i++) {
@@ -45,29 +31,6 @@ class LogCodecPropertyTest {
               random.nextBoolean());
       assertThat(LogCodec.decodeImage(LogCodec.encode(image))).isEqualTo(image);
     }
-  }
-
-  @Test
-  void whatIsCutOffOrDamagedIsCorruptAndNothingElse() {
-    var random = new Random(4);
-    for (int i = 0; i < 50; i++) {
-      byte[] bytes = LogCodec.encode(entry(random));
-      for (int length = 0; length < bytes.length; length++) {
-        assertCorrupt(Arrays.copyOf(bytes, length));
-      }
-    }
-    assertCorrupt(new byte[] {2, 0, 0, 0});
-    assertCorrupt(new byte[] {1, 9, 0, 0});
-  }
-
-  private static LogEntry decode(long seq, byte[] bytes) {
-    return LogCodec.decode(seq, new ByteSource(bytes));
-  }
-
-  private static void assertCorrupt(byte[] bytes) {
-    assertThatThrownBy(() -> decode(1, bytes))
-        .isInstanceOfSatisfying(
-            DefraException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.CORRUPT));
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.defradb.db.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.multiformats.Bytes;
-import io.defradb.multiformats.Cid;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
@@ -15,7 +14,6 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LogReaderTest {
@@ -24,23 +22,22 @@ class LogReaderTest {
   /** Positions before each of which an entry without an image created a document. */
   private static final List<Long> COVERING = List.of(6L, 20L, 23L);
 
-  /** Numbers of the last entry of each stored value; two values also contain the previous entry. */
-  private static final Map<Long, Integer> ENTRIES = Map.of(2L, 2, 3L, 1, 4L, 1, 6L, 2);
+  /** The numbers of the records of each frame. The records 2 and 6 have two entries. */
+  private static final List<List<Long>> FRAMES = List.of(List.of(2L, 3L), List.of(4L), List.of(6L));
 
   @Test
   void givenEntriesThatAreStoredTogether_thenTheLogIsReadAsIfTheyWereNot() {
-    var random = new Random(1);
     var batch = new WriteBatch();
-    byte[] block = {1};
-    List<Cid> cids = List.of(Cid.of(Cid.DAG_CBOR, block));
-    ENTRIES.forEach(
-        (seq, count) -> {
-          var entries = Stream.generate(() -> LogCodecPropertyTest.entry(random)).limit(count);
-          batch.put(
-              LogKeys.ENTRIES,
-              LogKeys.seq(seq),
-              CommitPack.encode(entries.toList(), count - 1, cids, List.of(block)));
-        });
+    LogEntry entry = LogCodecPropertyTest.entry(new Random(1));
+    for (List<Long> seqs : FRAMES) {
+      var frame = new FrameWriter();
+      seqs.forEach(
+          seq ->
+              frame.add(
+                  seq, seq % 4 == 2 ? List.of(entry, entry) : List.of(entry), 0, List.of(), false));
+      long key = seqs.get(seqs.size() - 1);
+      batch.put(LogKeys.ENTRIES, LogKeys.seq(key), frame.finish(key));
+    }
     try (var store = new MemoryStore()) {
       store.write(batch, Durability.OS);
       try (Snapshot snapshot = store.snapshot()) {
@@ -53,10 +50,8 @@ class LogReaderTest {
           boolean isStored = from > 0 && from < 7;
           assertThat(log.entry(from).map(LogEntry::seq))
               .isEqualTo(isStored ? Optional.of(from) : Optional.empty());
-          assertThat(log.pack(from).isPresent()).isEqualTo(isStored);
+          assertThat(log.record(from).isPresent()).isEqualTo(isStored);
         }
-        assertThat(log.entryOf(2, 0)).isEqualTo(log.entry(1)).isPresent();
-        assertThat(log.entryOf(3, 0)).isEqualTo(log.entry(3)).isPresent();
       }
     }
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.marker.Eviction.Custody;
 import io.defradb.db.marker.Eviction.State;
+import io.defradb.storage.DigestMask;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -17,9 +18,10 @@ class EvictionFormatTest {
 
   @Test
   void givenAReturnInParts_whenStored_thenItBeginsLikeAnyReturn() {
-    assertThat(marker(State.RETURNING_IN_PARTS).encode())
+    assertThat(marker(State.RETURNING_IN_PARTS).encode(DigestMask.NONE))
         .containsExactly(2, 0, 0, 7, 9, 1, 0, 0, 0, 1);
-    assertThat(marker(State.RETURNING).encode()).containsExactly(2, 0, 0, 7, 9, 1, 0);
+    assertThat(marker(State.RETURNING).encode(DigestMask.NONE))
+        .containsExactly(2, 0, 0, 7, 9, 1, 0);
   }
 
   @ParameterizedTest
@@ -29,7 +31,9 @@ class EvictionFormatTest {
       for (Eviction.Status status : Eviction.Status.values()) {
         Eviction marker = marker(state).with(custody).with(status);
 
-        assertThat(Eviction.decode(marker.encode())).isEqualTo(marker);
+        var mask = new DigestMask(new byte[32]);
+        assertThat(Eviction.decode(marker.encode(DigestMask.NONE), mask)).isEqualTo(marker);
+        assertThat(Eviction.decode(marker.encode(mask), mask)).isEqualTo(marker);
       }
     }
   }

@@ -40,7 +40,6 @@ import io.defradb.schema.IndexDescription;
 import io.defradb.schema.IndexDescription.IndexedField;
 import io.defradb.storage.BulkWrite;
 import io.defradb.storage.ColumnFamily;
-import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
@@ -54,12 +53,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -76,9 +77,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LargeTransactionTest {
   private static final int DOCUMENTS = 60;
   private static final int CHANGES_MAX = 200;
-
-  /** The approximate number of updates that are written to disk together. */
-  private static final int CHANGES_OF_A_SPILL = 7;
 
   private static final TransactionLimits LIMITS =
       new TransactionLimits(1 << 20, 16 << 10, CHANGES_MAX);
@@ -485,9 +483,19 @@ class LargeTransactionTest {
             createUser("other " + i);
           }
         };
-    updateFirst(docIds, 5 * CHANGES_OF_A_SPILL + 3);
+    var spills = new AtomicInteger();
+    beforeScratchWrite = spills::incrementAndGet;
+    var rest = new ArrayDeque<>(docIds);
+    change(
+        (transaction, writer) -> {
+          // At least three updates remain in memory, which leaves three numbers to the others.
+          for (int afterSpill = 0; afterSpill < 4; afterSpill += spills.get() > 0 ? 1 : 0) {
+            writer.update(
+                collection(transaction, "User"), rest.pop(), Map.of("name", new Value.Text("new")));
+          }
+        });
 
-    assertThat(newestSeq()).isEqualTo(before + 5 * CHANGES_OF_A_SPILL + 3 + others);
+    assertThat(newestSeq()).isEqualTo(before + docIds.size() - rest.size() + others);
   }
 
   @Test
@@ -597,11 +605,6 @@ class LargeTransactionTest {
     public void write(WriteBatch batch, Durability durability) {
       beforeWrite.run();
       store.write(batch, durability);
-    }
-
-    @Override
-    public void bulkLoad(ColumnFamily columnFamily, Cursor entries) {
-      store.bulkLoad(columnFamily, entries);
     }
 
     @Override

@@ -7,8 +7,8 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
-import io.defradb.db.keys.BlockLocation;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.log.ByteSink;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.order.OrderMaintainer;
@@ -20,10 +20,9 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
-import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import java.time.InstantSource;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
@@ -39,6 +38,7 @@ class SharedBlocksStepTest {
   private static final String SDL = "type Meter { name: String total: Int @crdt(type: pncounter) }";
 
   private final Replica replica = new Replica(SDL, WriteRandom.of(new Random(1)), null);
+  private final Map<Cid, Long> firstSeqs = new HashMap<>();
   private Cid head;
   private Map<Cid, Bytes> history;
 
@@ -49,7 +49,7 @@ class SharedBlocksStepTest {
     replica.update("Meter", docId, "{\"total\":3}");
     head = replica.tips().keySet().iterator().next();
     history = replica.below(head);
-    replica.storeDatabase().flush();
+    history.keySet().forEach(cid -> firstSeqs.put(cid, seq(cid)));
     try (Transaction transaction = replica.database().begin(false)) {
       transaction.catalog().remove(Set.of(replica.collectionId("Meter")));
       transaction.commit();
@@ -64,23 +64,22 @@ class SharedBlocksStepTest {
       boolean isFiled) {
     if (isFiled) {
       replica.storeDatabase().flush();
-      assertThat(locations(head)).hasSize(2);
     }
 
     sweepAndCheck();
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2, 3})
+  @ValueSource(ints = {0, 1, 2})
   void givenFormat1_whenTheUpgradeIsKilledAfterAnyWrite_thenItsRepetitionCompletesIt(int writes) {
+    long end = seq(head);
     replica.database().close();
-    var firstOnly = new WriteBatch();
-    history
-        .keySet()
-        .forEach(
-            cid ->
-                firstOnly.put(
-                    ColumnFamilies.CID, BlockLocation.key(cid), locations(cid).get(1).encode()));
+    var firstOnly =
+        new WriteBatch()
+            .deleteRange(ColumnFamilies.BLOCK_INDEX, new byte[0], new byte[] {-1, -1})
+            .put(ColumnFamilies.CID, new byte[1], location(end));
+    firstSeqs.forEach(
+        (cid, seq) -> firstOnly.put(ColumnFamilies.CID, cid.digest().toArray(), location(seq)));
     replica.store().write(firstOnly, Durability.OS);
 
     assertThatThrownBy(
@@ -121,9 +120,13 @@ class SharedBlocksStepTest {
         .matches(meter -> meter.get("total").asInt() == 5);
   }
 
-  private List<BlockLocation> locations(Cid block) {
-    try (Snapshot snapshot = replica.store().snapshot()) {
-      return BlockLocation.decodeAll(snapshot.get(ColumnFamilies.CID, BlockLocation.key(block)));
+  private long seq(Cid block) {
+    try (Transaction transaction = replica.database().begin(true)) {
+      return transaction.commits().entry(block).orElseThrow().seq();
     }
+  }
+
+  private static byte[] location(long seq) {
+    return new ByteSink().varint(seq).varint(0).toBytes();
   }
 }

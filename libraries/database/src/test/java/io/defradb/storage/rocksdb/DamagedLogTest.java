@@ -282,7 +282,7 @@ class DamagedLogTest {
   @Test
   void givenTheTemporaryFilesOfAKilledProcess_whenOpened_thenTheyAreDeleted() throws IOException {
     Path killed = killed(Durability.OS);
-    Files.createFile(killed.resolve(RocksDbStore.LOADED_FILE));
+    Files.createFile(killed.resolve(StoreFolder.LOADED_FILE));
     Files.createFile(Files.createDirectories(killed.resolve("scratch/1")).resolve("000001.sst"));
     Files.createFile(Files.createDirectories(killed.resolve("large")).resolve("point.0"));
 
@@ -290,6 +290,6 @@ class DamagedLogTest {
 
     assertThat(files(killed))
         .map(file -> file.getFileName().toString())
-        .doesNotContain(RocksDbStore.LOADED_FILE, "scratch", "large");
+        .doesNotContain(StoreFolder.LOADED_FILE, "scratch", "large");
   }
 }

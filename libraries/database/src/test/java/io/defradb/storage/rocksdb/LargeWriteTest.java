@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The data left by a process that ends in the middle of a large write. */
 class LargeWriteTest {
   private static final ColumnFamily ONE = new ColumnFamily("one", 1, ColumnFamily.Access.SCAN);
-  private static final ColumnFamily OTHER = new ColumnFamily("other", 2, ColumnFamily.Access.KEPT);
+  private static final ColumnFamily OTHER = new ColumnFamily("other", 2, ColumnFamily.Access.POINT);
   private static final int ENTRIES = 1000;
 
   @TempDir Path folder;

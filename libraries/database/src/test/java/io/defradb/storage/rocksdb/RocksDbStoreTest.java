@@ -21,7 +21,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -109,22 +108,6 @@ class RocksDbStoreTest extends KeyValueStoreContract {
     store = open(List.of(POINT, SCAN, later));
     try (Snapshot snapshot = store.snapshot()) {
       assertThat(snapshot.get(later, bytes("a"))).isEqualTo(bytes("1"));
-    }
-  }
-
-  /** RocksDB would rewrite all of them each month. */
-  @Test
-  void whatIsKeptForEverIsNotMergedForItsAge() throws IOException {
-    store.close();
-    store = open(List.of(new ColumnFamily("kept", 3, ColumnFamily.Access.KEPT)));
-    try (Stream<Path> files = Files.list(directory.resolve("data"))) {
-      Path options =
-          files
-              .filter(file -> file.getFileName().toString().startsWith("OPTIONS-"))
-              .max(Comparator.naturalOrder())
-              .orElseThrow();
-      assertThat(Files.readString(options))
-          .containsPattern("CFOptions \"kept\"[^\\[]*\\speriodic_compaction_seconds=0\\s");
     }
   }
 

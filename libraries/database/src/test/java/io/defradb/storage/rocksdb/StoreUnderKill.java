@@ -1,9 +1,10 @@
 package io.defradb.storage.rocksdb;
 
+import io.defradb.storage.BulkWrite;
 import io.defradb.storage.ColumnFamily;
-import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
+import io.defradb.storage.SortedChanges;
 import io.defradb.storage.WriteBatch;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -38,7 +39,10 @@ final class StoreUnderKill {
       new Thread(() -> write(store, next)).start();
     }
     for (long from = next.get() * LOADED_MAX; ; from += ENTRIES_OF_A_LOAD) {
-      store.bulkLoad(LOADED, new Numbers(from));
+      try (BulkWrite write = store.beginBulk()) {
+        write.add(LOADED, new Numbers(from));
+        write.commit();
+      }
     }
   }
 
@@ -57,7 +61,7 @@ final class StoreUnderKill {
   }
 
   /** The numbers of one load, in order. */
-  private static final class Numbers implements Cursor {
+  private static final class Numbers implements SortedChanges {
     private final long end;
     private long at;
 

@@ -2,7 +2,7 @@ package io.defradb.replication.gate.digest;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.marker.Eviction;
+import io.defradb.db.marker.Markers;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class EvictedHeads {
+  private final Markers decoder;
   private final Cursor markers;
   private final Predicate<ChainHeads> visitor;
   private @Nullable DocId next;
   private boolean isWanted = true;
 
-  private EvictedHeads(Cursor markers, Predicate<ChainHeads> visitor) {
+  private EvictedHeads(Markers decoder, Cursor markers, Predicate<ChainHeads> visitor) {
+    this.decoder = decoder;
     this.markers = markers;
     this.visitor = visitor;
     advance();
@@ -38,7 +40,7 @@ final class EvictedHeads {
       Predicate<ChainHeads> visitor) {
     try (Cursor markers =
         transaction.markers().evictions(collection.collectionId(), range.from(), range.to())) {
-      var merged = new EvictedHeads(markers, visitor);
+      var merged = new EvictedHeads(transaction.markers(), markers, visitor);
       transaction.commits().scanHeads(collection, range.from(), range.to(), merged::visit);
       merged.visitBefore(null);
     }
@@ -57,7 +59,7 @@ final class EvictedHeads {
     for (DocId docId = next;
         isWanted && docId != null && (end == null || docId.compareTo(end) < 0);
         docId = next) {
-      List<Cid> heads = Eviction.decode(markers.value()).heads();
+      List<Cid> heads = decoder.decode(markers.value()).heads();
       isWanted = heads.isEmpty() || visitor.test(new ChainHeads(docId, heads));
       advance();
     }

@@ -164,7 +164,7 @@ final class OwnDocuments {
     try (Cursor markers =
         transaction.markers().evictions(collection.collectionId(), ChainHeads.COLLECTION, null)) {
       while (markers.next()) {
-        Eviction marker = Eviction.decode(markers.value());
+        Eviction marker = transaction.markers().decode(markers.value());
         if (!marker.heads().isEmpty()
             && (allExpire || !marker.isPermanent())
             && (oldest == null || marker.seq() < oldest.seq())) {

@@ -2,7 +2,8 @@ package io.defradb.replication.protocol.compact;
 
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
-import io.defradb.error.DefraException;
+import io.defradb.db.log.BlockEncoder;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayDeque;
@@ -12,31 +13,22 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** Sorts blocks so that each follows those that it links to, whose CIDs are then computable. */
 final class BlockGraph {
   private final Map<Cid, Bytes> unvisited = new HashMap<>();
-  private final List<Node> sorted = new ArrayList<>();
-  private final Predicate<Block> isPackable;
+  private final List<EncodedBlock> sorted = new ArrayList<>();
+  private final BlockEncoder encoder;
 
-  /**
-   * A block to pack.
-   *
-   * @param commit {@code null} unless it is a commit that can be rebuilt from its parts
-   */
-  record Node(Cid cid, Bytes bytes, @Nullable Block commit) {}
+  private record Visit(EncodedBlock node, Iterator<Cid> links) {}
 
-  private record Visit(Node node, Iterator<Cid> links) {}
-
-  private BlockGraph(Predicate<Block> isPackable) {
-    this.isPackable = isPackable;
+  private BlockGraph(BlockEncoder encoder) {
+    this.encoder = encoder;
   }
 
   /** Returns the roots, and those of the other blocks that packable commits lead to. */
-  static List<Node> sort(List<Bytes> roots, List<Bytes> others, Predicate<Block> isPackable) {
-    var graph = new BlockGraph(isPackable);
+  static List<EncodedBlock> sort(List<Bytes> roots, List<Bytes> others, BlockEncoder encoder) {
+    var graph = new BlockGraph(encoder);
     others.forEach(graph::add);
     roots.stream().map(graph::add).toList().forEach(graph::traverse);
     return graph.sorted;
@@ -64,22 +56,9 @@ final class BlockGraph {
   private void enter(Cid cid, Deque<Visit> path) {
     Bytes bytes = unvisited.remove(cid);
     if (bytes != null) {
-      Block commit = commit(bytes);
+      Block commit = encoder.parts(new EncodedBlock(cid, bytes.unsafeArray(), null));
       List<Cid> links = commit == null ? List.of() : commit.below();
-      path.addLast(new Visit(new Node(cid, bytes, commit), links.iterator()));
-    }
-  }
-
-  /** Decoding fails unless the parts of the block, encoded again, are the same bytes. */
-  private @Nullable Block commit(Bytes bytes) {
-    if (!BlockCodec.isCommit(bytes.unsafeArray())) {
-      return null;
-    }
-    try {
-      Block commit = BlockCodec.decode(bytes.unsafeArray());
-      return isPackable.test(commit) ? commit : null;
-    } catch (DefraException notCanonical) {
-      return null;
+      path.addLast(new Visit(new EncodedBlock(cid, bytes.unsafeArray(), commit), links.iterator()));
     }
   }
 }

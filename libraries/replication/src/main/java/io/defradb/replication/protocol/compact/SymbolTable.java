@@ -2,6 +2,7 @@ package io.defradb.replication.protocol.compact;
 
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.db.log.SymbolWriter;
 import io.defradb.multiformats.Bytes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.Map;
  * table starts again empty. Not thread-safe.
  */
 public final class SymbolTable {
-  static final int SYMBOL_BYTES_MAX = 255;
   private static final int SYMBOLS_MAX = 256;
 
   private final List<Bytes> symbols = new ArrayList<>();
@@ -40,7 +40,7 @@ public final class SymbolTable {
     List<Bytes> used = new ArrayList<>();
     for (int i = in.count(); i > 0; i--) {
       int number = in.small();
-      if (number > symbols.size() || used.size() == BlockPacker.SYMBOLS_MAX) {
+      if (number > symbols.size() || used.size() == SymbolWriter.SYMBOLS_MAX) {
         throw ByteSource.corrupt(null);
       }
       used.add(number == 0 ? add(in.prefixed()) : symbols.get(number - 1));
@@ -49,7 +49,7 @@ public final class SymbolTable {
   }
 
   private Bytes add(Bytes symbol) {
-    if (symbol.length() > SYMBOL_BYTES_MAX) {
+    if (symbol.length() > SymbolWriter.SYMBOL_BYTES_MAX) {
       throw ByteSource.corrupt(null);
     }
     if (symbols.size() == SYMBOLS_MAX) {

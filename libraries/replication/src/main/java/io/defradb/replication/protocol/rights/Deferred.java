@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * have arrived.
  *
  * <pre>
- * 'd' | 'r' or 'c' | peer ID text | 00 | DocID text | 00 | CID text
- *     -> seconds since 1970 varint | collection ID text | content, prefixed
+ * 'd' | 'r' or 'c' | peer ID text | 00 | DocID text | 00 | text of the masked CID
+ *     -> seconds since 1970 varint | collection ID text | content, prefixed | CID, unless the key has it unmasked
  * </pre>
  *
  * @param commit the rejected commit; {@code null} if the peer has delivered rights
@@ -44,12 +44,10 @@ record Deferred(
     String[] key = Bytes.wrap(stored.key()).toUtf8().substring(2).split("\0", -1);
     var in = new ByteSource(stored.value());
     in.varint();
-    return new Deferred(
-        PeerId.parse(key[0]),
-        in.text(),
-        new DocId(key[1]),
-        key[2].isEmpty() ? null : Cid.fromText(key[2]),
-        in.prefixed());
+    String collectionId = in.text();
+    Bytes content = in.prefixed();
+    Cid commit = key[2].isEmpty() ? null : in.isAtEnd() ? Cid.fromText(key[2]) : in.cid();
+    return new Deferred(PeerId.parse(key[0]), collectionId, new DocId(key[1]), commit, content);
   }
 
   static boolean isExpired(LocalState.Entry stored, Instant now) {
@@ -65,14 +63,14 @@ record Deferred(
   void put(LocalState local, Instant now) {
     String kind = commit == null ? "dr" : "dc";
     String ofPeer = kind + peer + '\0';
-    byte[] key = bytes(ofPeer + docId + '\0' + (commit == null ? "" : commit));
+    byte[] key = bytes(ofPeer + docId + '\0' + (commit == null ? "" : local.mask().hide(commit)));
     boolean isFull =
         local.get(Space.RIGHTS, key) == null
             && (local.count(Space.RIGHTS, bytes(ofPeer)) >= PEER_ENTRIES_MAX
                 || (commit != null && local.count(Space.RIGHTS, bytes(kind)) >= COMMITS_MAX));
     if (!isFull && content.length() <= BYTES_MAX) {
       var value = new ByteSink().varint(now.getEpochSecond()).text(collectionId).prefixed(content);
-      local.put(Space.RIGHTS, key, value.toBytes());
+      local.put(Space.RIGHTS, key, (commit == null ? value : value.cid(commit)).toBytes());
     }
   }
 

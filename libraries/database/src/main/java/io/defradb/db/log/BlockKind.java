@@ -1,4 +1,4 @@
-package io.defradb.replication.protocol.compact;
+package io.defradb.db.log;
 
 /** The form of a packed block. Its ordinal is sent in one byte with the flags below. */
 enum BlockKind {
@@ -16,6 +16,4 @@ enum BlockKind {
 
   /** The block belongs to another document than the one before it, so its DocID follows. */
   static final int NEW_DOCUMENT = 0x20;
-
-  static final String DOC_ID_PREFIX = "bae-";
 }

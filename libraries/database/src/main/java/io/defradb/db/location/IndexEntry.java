@@ -1,0 +1,31 @@
+package io.defradb.db.location;
+
+import io.defradb.multiformats.Cid;
+import java.nio.ByteBuffer;
+
+/**
+ * Packs an entry of the index into a positive {@code long}: the first 35 bits of a digest, and the
+ * distance of its record from the base of a table or run. Entries therefore sort by digest.
+ */
+final class IndexEntry {
+  static final int OFFSET_BITS = 28;
+  static final long OFFSET_MAX = (1L << OFFSET_BITS) - 1;
+
+  private IndexEntry() {}
+
+  static long hash(Cid cid) {
+    return ByteBuffer.wrap(cid.digest().unsafeArray()).getLong() >>> (OFFSET_BITS + 1);
+  }
+
+  static long of(long hash, long offset) {
+    return hash << OFFSET_BITS | offset;
+  }
+
+  static long hash(long entry) {
+    return entry >>> OFFSET_BITS;
+  }
+
+  static long offset(long entry) {
+    return entry & OFFSET_MAX;
+  }
+}

@@ -1,0 +1,178 @@
+package io.defradb.db.log;
+
+import io.defradb.crdt.Delta;
+import io.defradb.dag.Block;
+import io.defradb.dag.BlockCodec;
+import io.defradb.dag.DagLink;
+import io.defradb.dag.SignatureBlock;
+import io.defradb.document.DocId;
+import io.defradb.error.DefraException;
+import io.defradb.multiformats.Cid;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes blocks as the changes that they contain, for the log and for peers. It omits the keys of
+ * maps, the CIDs of blocks in the same group, and repetitions of DocIDs, names, version IDs and
+ * signers' keys. The format is in {@code docs/formats/batches.md}. Not thread-safe.
+ */
+public final class BlockEncoder {
+  private final ByteSink out;
+  private final SymbolWriter symbols;
+
+  /** The positions of the blocks of the current group. */
+  private final Map<Cid, Integer> positions = new HashMap<>();
+
+  private int count;
+  private @Nullable DocId document;
+
+  public BlockEncoder(ByteSink out, SymbolWriter symbols) {
+    this.out = out;
+    this.symbols = symbols;
+  }
+
+  /** Begins a group, whose blocks can refer to each other by position. */
+  public void beginGroup() {
+    positions.clear();
+    count = 0;
+  }
+
+  /** Sets the document that the reader knows; it must have a canonical DocID. */
+  void assume(@Nullable DocId known) {
+    document = known;
+  }
+
+  /** Adds a block to the group. It is shortest after the blocks that it links to. */
+  public void add(EncodedBlock block) {
+    Block commit = parts(block);
+    if (commit != null) {
+      commit(commit);
+    } else if (!signature(block.bytes())) {
+      out.octet(BlockKind.RAW.ordinal()).prefixed(block.bytes());
+    }
+    positions.put(block.cid(), count++);
+  }
+
+  /** Returns {@code null} unless a block is a commit that can be rebuilt from its parts. */
+  public @Nullable Block parts(EncodedBlock block) {
+    Block commit = block.commit();
+    if (commit == null && BlockCodec.isCommit(block.bytes())) {
+      try {
+        commit = BlockCodec.decode(block.bytes());
+      } catch (DefraException notCanonical) {
+        return null;
+      }
+    }
+    return commit != null && isExact(commit) ? commit : null;
+  }
+
+  /** Returns false for the rare strings and links that this form would change. */
+  private boolean isExact(Block commit) {
+    Delta delta = commit.delta();
+    DocId docId = docId(delta);
+    boolean isExact =
+        (docId == null || docId.equals(document) || Uuids.of(docId) != null)
+            && symbols.isExact(delta.schemaVersionId())
+            && (!(delta instanceof Delta.Lww register) || symbols.isExact(register.fieldName()))
+            && (!(delta instanceof Delta.Counter counter) || symbols.isExact(counter.fieldName()))
+            && isUsual(commit.signature())
+            && isUsual(commit.encryption());
+    for (Cid head : commit.heads()) {
+      isExact &= isUsual(head);
+    }
+    for (DagLink link : commit.links()) {
+      isExact &= isUsual(link.cid()) && symbols.isExact(link.name());
+    }
+    return isExact;
+  }
+
+  private static @Nullable DocId docId(Delta delta) {
+    if (delta instanceof Delta.Lww register) {
+      return register.docId();
+    }
+    if (delta instanceof Delta.Counter counter) {
+      return counter.docId();
+    }
+    return delta instanceof Delta.Composite composite ? composite.docId() : null;
+  }
+
+  private static boolean isUsual(@Nullable Cid link) {
+    return link == null || link.codec() == Cid.DAG_CBOR;
+  }
+
+  private boolean signature(byte[] block) {
+    SignatureBlock signature;
+    try {
+      signature = SignatureBlock.decode(block);
+    } catch (DefraException other) {
+      return false;
+    }
+    if (!symbols.isExact(signature.type())) {
+      return false;
+    }
+    out.octet(BlockKind.SIGNATURE.ordinal());
+    symbols.write(out, signature.type());
+    symbols.write(out, signature.identity());
+    out.prefixed(signature.value());
+    return true;
+  }
+
+  private void commit(Block commit) {
+    Delta delta = commit.delta();
+    if (delta instanceof Delta.Lww register) {
+      header(BlockKind.REGISTER, commit);
+      symbols.write(out, register.fieldName());
+      out.prefixed(register.data());
+    } else if (delta instanceof Delta.Counter counter) {
+      header(BlockKind.COUNTER, commit);
+      symbols.write(out, counter.fieldName());
+      out.varint(counter.nonce()).prefixed(counter.data());
+    } else if (delta instanceof Delta.Composite composite) {
+      header(BlockKind.COMPOSITE, commit);
+      out.varint(composite.status());
+    } else {
+      header(BlockKind.COLLECTION, commit);
+    }
+    out.varint(commit.heads().size());
+    for (Cid head : commit.heads()) {
+      link(head);
+    }
+    out.varint(commit.links().size());
+    for (DagLink link : commit.links()) {
+      symbols.write(out, link.name());
+      link(link.cid());
+    }
+    link(commit.encryption());
+    link(commit.signature());
+  }
+
+  private void header(BlockKind kind, Block commit) {
+    DocId docId = docId(commit.delta());
+    boolean isNew = docId != null && !docId.equals(document);
+    out.octet(
+        kind.ordinal()
+            | (commit.signature() == null ? 0 : BlockKind.SIGNED)
+            | (commit.encryption() == null ? 0 : BlockKind.ENCRYPTED)
+            | (isNew ? BlockKind.NEW_DOCUMENT : 0));
+    if (docId != null && isNew) {
+      out.prefixed(Objects.requireNonNull(Uuids.of(docId)));
+      document = docId;
+    }
+    out.varint(commit.delta().priority());
+    symbols.write(out, commit.delta().schemaVersionId());
+  }
+
+  private void link(@Nullable Cid cid) {
+    if (cid == null) {
+      return;
+    }
+    Integer position = positions.get(cid);
+    if (position != null) {
+      out.varint(count - position);
+    } else {
+      out.varint(0).prefixed(cid.digest());
+    }
+  }
+}

@@ -1,0 +1,14 @@
+package io.defradb.db.log;
+
+import io.defradb.dag.Block;
+import io.defradb.multiformats.Cid;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes of a block with their CID.
+ *
+ * @param commit the block whose encoding they are; {@code null} = they were not decoded, or are a
+ *     signature
+ */
+@SuppressWarnings("ArrayRecordComponent") // it is never compared
+public record EncodedBlock(Cid cid, byte[] bytes, @Nullable Block commit) {}
