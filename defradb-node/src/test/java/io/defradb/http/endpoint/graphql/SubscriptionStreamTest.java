@@ -1,7 +1,5 @@
 package io.defradb.http.endpoint.graphql;
 
-import io.defradb.db.log.FrameWriter;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
@@ -10,7 +8,7 @@ import io.defradb.db.Database;
 import io.defradb.db.StoreFixture;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Feed;
-import io.defradb.db.log.CommitPack;
+import io.defradb.db.log.FrameWriter;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.log.LogReader;

@@ -16,7 +16,8 @@ import java.util.stream.Stream;
  * @param ancestors some commits that are known to be below the heads
  * @param seq the document's last log entry
  * @param epochSecond the time of the eviction
- * @param isPermanent whether the marker never expires
+ * @param isLasting whether a later write of the document could lose without the marker, which
+ *     therefore expires later than others
  * @param isDelivered whether Kafka had the document
  * @param custody whether a keeper still has it
  * @param isCopy whether this node had only received it, and its last commit was unsigned
@@ -27,7 +28,7 @@ public record Eviction(
     List<Cid> ancestors,
     long seq,
     long epochSecond,
-    boolean isPermanent,
+    boolean isLasting,
     boolean isDelivered,
     Custody custody,
     boolean isCopy,
@@ -59,7 +60,7 @@ public record Eviction(
       List<Cid> ancestors,
       long seq,
       long epochSecond,
-      boolean isPermanent,
+      boolean isLasting,
       boolean isDelivered) {
     this(
         state,
@@ -67,7 +68,7 @@ public record Eviction(
         ancestors,
         seq,
         epochSecond,
-        isPermanent,
+        isLasting,
         isDelivered,
         Custody.KEPT,
         false,
@@ -124,26 +125,17 @@ public record Eviction(
 
   public Eviction withState(State next) {
     return new Eviction(
-        next,
-        heads,
-        ancestors,
-        seq,
-        epochSecond,
-        isPermanent,
-        isDelivered,
-        custody,
-        isCopy,
-        status);
+        next, heads, ancestors, seq, epochSecond, isLasting, isDelivered, custody, isCopy, status);
   }
 
   public Eviction with(Custody next) {
     return new Eviction(
-        state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, next, isCopy, status);
+        state, heads, ancestors, seq, epochSecond, isLasting, isDelivered, next, isCopy, status);
   }
 
   public Eviction with(Status next) {
     return new Eviction(
-        state, heads, ancestors, seq, epochSecond, isPermanent, isDelivered, custody, isCopy, next);
+        state, heads, ancestors, seq, epochSecond, isLasting, isDelivered, custody, isCopy, next);
   }
 
   /** Returns whether the loss of the document is in the account. */
@@ -161,7 +153,7 @@ public record Eviction(
     List<Cid> all =
         Stream.concat(more.stream(), ancestors.stream()).distinct().limit(ANCESTORS_MAX).toList();
     return new Eviction(
-        state, heads, all, seq, epochSecond, isPermanent, isDelivered, custody, isCopy, status);
+        state, heads, all, seq, epochSecond, isLasting, isDelivered, custody, isCopy, status);
   }
 
   /** Lets some commits below the heads be applied before the rest of a returning history. */
@@ -178,7 +170,7 @@ public record Eviction(
             .cids(ancestors.stream().map(mask::hide).toList())
             .varint(seq)
             .varint(epochSecond)
-            .bool(isPermanent)
+            .bool(isLasting)
             .bool(isDelivered);
     boolean hasStatus = status != Status.UNKNOWN;
     if (custody != Custody.KEPT || isCopy || isInParts || hasStatus) {
@@ -190,7 +182,7 @@ public record Eviction(
     return (hasStatus ? out.octet(status.ordinal()) : out).toBytes();
   }
 
-  static boolean isHidden(byte[] stored) {
+  private static boolean isHidden(byte[] stored) {
     return (stored[0] & HIDDEN) != 0;
   }
 

@@ -52,6 +52,28 @@ public record HistoryCut(
     return Long.compareUnsigned(delta.priority(), horizon.getOrDefault(chain(delta), 0L)) <= 0;
   }
 
+  /**
+   * Returns the cut without the fingerprints up to some heights. It has no frontier, because these
+   * blocks need not be below the frontier. A commit that needs them is merged by a summary.
+   *
+   * @param lastSeq the document's last log entry. Only a later frontier is above these blocks
+   */
+  public HistoryCut withoutFingerprints(Map<String, Long> heights, long lastSeq) {
+    Map<String, Long> raised = new HashMap<>(horizon);
+    heights.forEach((chain, height) -> raised.merge(chain, height, Math::max));
+    // Another first entry makes the verdicts void that a keeper is about to give.
+    return new HistoryCut(
+        firstSeq + 1,
+        raised,
+        List.of(),
+        lastSeq,
+        isDelivered,
+        first,
+        sums,
+        isSummarized,
+        displaced);
+  }
+
   /** Returns the name of a delta's chain in the horizon. */
   public static String chain(Delta delta) {
     if (delta instanceof Delta.Lww lww) {

@@ -1,8 +1,5 @@
 package io.defradb.db.merge;
 
-import io.defradb.db.account.Reason;
-
-
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.SealedBlocks;

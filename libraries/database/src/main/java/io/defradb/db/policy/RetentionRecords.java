@@ -37,8 +37,14 @@ public final class RetentionRecords {
     EVICTED_DOCUMENTS('E'),
     CUT_COMMITS('C'),
     DROPPED_DOCUMENTS('D'),
-    /** The number of markers that may expire. A large marker counts several times. */
+    /** The number of markers that expire first. A large marker counts several times. */
     EXPIRING_MARKERS('M'),
+    /** The same number for lasting markers. */
+    LASTING_MARKERS('P'),
+    /** The time, in epoch seconds, up to which lasting markers have expired. */
+    LASTING_EXPIRED_UNTIL('K'),
+    /** The number of fingerprints of cut blocks. */
+    FINGERPRINTS('N'),
     /** The time, in epoch seconds, up to which documents were evicted that have no marker. */
     UNMARKED_UNTIL('U'),
     /** The time of the last truncation, in epoch seconds. */
@@ -69,8 +75,12 @@ public final class RetentionRecords {
   private final int shortId;
 
   public RetentionRecords(Transaction transaction, CollectionVersion collection) {
-    this.local = transaction.local();
-    this.shortId = transaction.catalog().shortId(collection.collectionId());
+    this(transaction.local(), transaction.catalog().shortId(collection.collectionId()));
+  }
+
+  public RetentionRecords(LocalState local, int shortId) {
+    this.local = local;
+    this.shortId = shortId;
   }
 
   /** Returns whether any collection has had a policy that was not removed. */
@@ -91,6 +101,11 @@ public final class RetentionRecords {
     return transaction.markers().hasEvicted(collection.collectionId())
         || (records.get(Figure.EVICTED_DOCUMENTS) > 0
             && records.get(Figure.UNMARKED_UNTIL) > records.get(Figure.TRUNCATED_AT));
+  }
+
+  /** Returns whether a document that this node does not know can be one that it has changed. */
+  public boolean hasLastingExpired() {
+    return get(Figure.LASTING_EXPIRED_UNTIL) > get(Figure.TRUNCATED_AT);
   }
 
   /** Replaces the policy; {@code null} removes it. Its keepers join those of earlier policies. */

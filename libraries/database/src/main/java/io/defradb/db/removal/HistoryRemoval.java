@@ -33,6 +33,7 @@ public final class HistoryRemoval {
   private final CounterSums counters;
   private final LongConsumer onRemoved;
   private final Set<Cid> heads = new HashSet<>();
+  private int fingerprints;
 
   HistoryRemoval(
       LogRemoval log,
@@ -85,6 +86,7 @@ public final class HistoryRemoval {
           Delta delta = BlockCodec.read(block.bytes()).delta();
           if (promised == null) {
             markers.putFingerprint(block.cid(), delta.priority());
+            fingerprints++;
           } else {
             horizon.merge(HistoryCut.chain(delta), delta.priority(), Math::max);
           }
@@ -111,5 +113,10 @@ public final class HistoryRemoval {
               before.displaced()));
     }
     return kept;
+  }
+
+  /** Returns the number of fingerprints that {@link #remove} has stored. */
+  public int fingerprints() {
+    return fingerprints;
   }
 }

@@ -1,5 +1,6 @@
 package io.defradb.db.removal;
 
+import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnloggedRights;
@@ -30,6 +31,8 @@ import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.ColumnFamily;
+import io.defradb.storage.Cursor;
+import io.defradb.storage.KeyRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -123,7 +126,7 @@ public final class Removal {
   private static List<Cid> repeatable(List<LogEntry> newestFirst, Eviction marker) {
     boolean keepsRecent =
         marker.isDelivered()
-            && marker.isPermanent()
+            && marker.isLasting()
             && newestFirst.stream().anyMatch(entry -> entry.origin() instanceof Origin.Remote);
     Set<Origin> origins = new HashSet<>();
     Set<String> signers = new HashSet<>();
@@ -171,6 +174,19 @@ public final class Removal {
     removeState(collection, target.markers().of(collection.collectionId(), docId));
     withdrawn.put(collection.collectionId(), collection);
     isDigestChanged = true;
+  }
+
+  /** Deletes the encryption keys of those documents that no collection stores. Reads all keys. */
+  public void deleteKeys(Set<DocId> docIds) {
+    Overlay overlay = target.overlay();
+    try (Cursor keys = overlay.snapshot().cursor(ColumnFamilies.ENCRYPTION, KeyRange.ALL, false)) {
+      while (keys.next()) {
+        DocId owner = EncryptionBlock.decode(keys.value()).docId();
+        if (docIds.contains(owner) && transaction.commits().collectionOf(owner).isEmpty()) {
+          overlay.delete(ColumnFamilies.ENCRYPTION, keys.key());
+        }
+      }
+    }
   }
 
   /** Replaces the heads of a branchable collection's own commits. */

@@ -32,6 +32,16 @@ final class CollectionRetention {
   private static final int FAILED_PROBE_ROUNDS = 10 * Retention.ROUNDS_PER_SECOND;
   private static final int PROPOSALS_MAX = 10_000;
 
+  /** Above this share of a size limit, local writes wait while retention frees space. */
+  private static final double SLOWING_FROM = 0.9;
+
+  /**
+   * The time after which space is no longer expected. A keeper may first have to take a backlog.
+   */
+  private static final int PROGRESS_ROUNDS = 5 * Retention.ROUNDS_PER_SECOND;
+
+  private static final int KEEPER_PROGRESS_ROUNDS = 60 * Retention.ROUNDS_PER_SECOND;
+
   final RetentionPolicy policy;
   private final RetentionContext context;
   private final Runnable wake;
@@ -48,6 +58,9 @@ final class CollectionRetention {
   private volatile boolean isKeeperForgetting;
   private String reason = "";
   private boolean hasBegun;
+
+  /** The last round in which the collection had room, or in which space was freed. */
+  private long progressRound = -KEEPER_PROGRESS_ROUNDS;
 
   private record Request(Selection selection, CompletableFuture<Void> approved) {}
 
@@ -87,18 +100,29 @@ final class CollectionRetention {
       }
       reason = failure.getMessage();
     }
-    SizeLimits limits = context.database().sizeLimits();
-    if (policy.maxBytes() > 0 && sizes.get(collection) >= policy.maxBytes()) {
-      limits.setFull(
-          collection.collectionId(),
-          "the collection has reached its size limit of "
-              + policy.maxBytes()
-              + " bytes, and its oldest data cannot be removed: "
-              + (reason.isEmpty() ? "see `retention status`" : reason));
-    } else {
-      limits.clear(collection.collectionId());
-    }
+    limitWrites(collection.collectionId(), sizes.get(collection), round);
     return isMore;
+  }
+
+  private void limitWrites(String collectionId, long size, long round) {
+    SizeLimits limits = context.database().sizeLimits();
+    if (policy.maxBytes() == 0 || size < policy.maxBytes() * SLOWING_FROM) {
+      progressRound = round;
+      limits.clear(collectionId);
+      return;
+    }
+    String cause =
+        size < policy.maxBytes()
+            ? ""
+            : "the collection has reached its size limit of "
+                + policy.maxBytes()
+                + " bytes, and its oldest data cannot be removed: "
+                + (reason.isEmpty() ? "see `retention status`" : reason);
+    int expectedRounds =
+        policy.keepers().isEmpty()
+            ? PROGRESS_ROUNDS
+            : context.peers().hasQuorum(policy) ? KEEPER_PROGRESS_ROUNDS : 0;
+    limits.set(collectionId, cause, round < progressRound + expectedRounds);
   }
 
   private boolean step(Rule rule, CollectionVersion collection, CollectionSizes sizes, long round) {
@@ -118,12 +142,14 @@ final class CollectionRetention {
     requests.remove(rule);
     request.approved.join();
     Selection selection = request.selection;
-    pass.end(
-        selection,
+    Execution done =
         selection.candidates.isEmpty() && selection.leftovers.isEmpty()
             ? null
-            : execute(selection, sizes),
-        round);
+            : execute(selection, sizes);
+    if (done != null && done.freedBytes > 0) {
+      progressRound = round;
+    }
+    pass.end(selection, done, round);
     return pass.isDue(round);
   }
 
@@ -182,7 +208,16 @@ final class CollectionRetention {
       }
       expireMarkers(selection.collection, sizes, true);
     }
+    if (done.cutCommits > 0) {
+      expireFingerprints(selection.collection, sizes, true);
+    }
     return done;
+  }
+
+  private void expireFingerprints(
+      CollectionVersion collection, CollectionSizes sizes, boolean isCounted) {
+    long deleted = new FingerprintExpiry(context, collection).run(policy, isCounted);
+    sizes.add(collection, -deleted * FingerprintExpiry.FINGERPRINT_BYTES);
   }
 
   private void expireMarkers(
@@ -194,15 +229,22 @@ final class CollectionRetention {
 
   /** Accounts for what was removed before this start, or under another policy. */
   private void begin(CollectionVersion collection, CollectionSizes sizes) {
+    boolean hasEvicted;
+    boolean hasCut;
     try (Transaction transaction = context.database().begin(true)) {
       var records = new RetentionRecords(transaction, collection);
-      if (records.get(Figure.EVICTED_DOCUMENTS) + records.get(Figure.DROPPED_DOCUMENTS) == 0) {
-        return;
+      hasEvicted =
+          records.get(Figure.EVICTED_DOCUMENTS) + records.get(Figure.DROPPED_DOCUMENTS) > 0;
+      hasCut = records.get(Figure.CUT_COMMITS) > 0;
+      if (hasEvicted) {
+        context.orders().countRemoved(transaction.catalog().shortId(collection.collectionId()));
       }
-      context.orders().countRemoved(transaction.catalog().shortId(collection.collectionId()));
     }
-    if (policy.options().contains(RetentionPolicy.Option.WRITE_ONCE)) {
+    if (hasEvicted) {
       expireMarkers(collection, sizes, false);
+    }
+    if (hasCut) {
+      expireFingerprints(collection, sizes, false);
     }
   }
 

@@ -11,20 +11,20 @@ import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.removal.HistoryRemoval;
 import io.defradb.db.removal.Removal;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Removes the approved candidates of a selection in one transaction, unless they have changed
  * since. Not thread-safe.
  */
 final class Execution {
-  private static final int FINGERPRINTS_BYTES = 64;
-
   /** The first entry that the pass must examine again before it continues. */
   long repeatFrom = Long.MAX_VALUE;
 
@@ -43,6 +43,8 @@ final class Execution {
   private final boolean isUnconfirmed;
   private final long epochSecond;
   private int expiringMarkers;
+  private int lastingMarkers;
+  private int fingerprints;
   private int cutDocuments;
 
   Execution(RetentionContext context, Removal removal, Selection selection) {
@@ -77,6 +79,9 @@ final class Execution {
     var records = new RetentionRecords(transaction, collection);
     records.add(Figure.CUT_COMMITS, cutCommits);
     records.add(Figure.EXPIRING_MARKERS, expiringMarkers);
+    records.add(Figure.LASTING_MARKERS, lastingMarkers);
+    records.add(Figure.FINGERPRINTS, fingerprints);
+    freedBytes -= (long) fingerprints * FingerprintExpiry.FINGERPRINT_BYTES;
     records.add(
         isUnconfirmed ? Figure.DROPPED_DOCUMENTS : Figure.EVICTED_DOCUMENTS, evicted.size());
     // An order cannot find the entry of a value whose replacement was cut from the log.
@@ -89,6 +94,7 @@ final class Execution {
       context.peers().forget(transaction, collection, evicted);
       if (isUnconfirmed) {
         records.set(Figure.UNMARKED_UNTIL, epochSecond);
+        removal.deleteKeys(Set.copyOf(evicted));
         new AccountStore(transaction)
             .add(
                 Reason.DROPPED_UNCONFIRMED,
@@ -116,22 +122,18 @@ final class Execution {
     DocumentMarkers markers = transaction.markers().of(collection.collectionId(), candidate.docId);
     Tip tip = candidate.tip;
     if (candidate.isCut) {
-      List<Long> kept =
-          removal
-              .cut(collection, candidate.docId)
-              .map(
-                  cut ->
-                      cut.keep(candidate.fieldHeads)
-                          .remove(
-                              candidate.seqs,
-                              confirmed.isWhole() ? tip : null,
-                              confirmed.isDelivered()))
-              .orElse(candidate.seqs);
+      HistoryRemoval cut = removal.cut(collection, candidate.docId).orElse(null);
+      List<Long> kept = candidate.seqs;
+      if (cut != null) {
+        kept =
+            cut.keep(candidate.fieldHeads)
+                .remove(candidate.seqs, confirmed.isWhole() ? tip : null, confirmed.isDelivered());
+        fingerprints += cut.fingerprints();
+      }
       kept.forEach(selection::defer);
       int removed = candidate.seqs.size() - kept.size();
       cutCommits += removed;
       cutDocuments += removed > 0 ? 1 : 0;
-      freedBytes -= confirmed.isWhole() ? 0 : (long) removed * FINGERPRINTS_BYTES;
     } else if (!transaction.commits().tip(collection, candidate.docId).equals(Optional.of(tip))
         || markers.number(MarkerIndex.PROMISE) != DocumentMarkers.NONE) {
       selection.defer(tip.seq());
@@ -141,7 +143,7 @@ final class Execution {
       }
     } else {
       // Creating an unchanged document again repeats its only commit, which is harmless.
-      boolean isPermanent =
+      boolean isLasting =
           tip.height() > 1
               && !selection.policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
       boolean isCopy =
@@ -157,14 +159,18 @@ final class Execution {
                   List.of(),
                   tip.seq(),
                   epochSecond,
-                  isPermanent,
+                  isLasting,
                   confirmed.isDelivered(),
                   Eviction.Custody.KEPT,
                   isCopy,
                   Eviction.Status.UNKNOWN));
       evicted.add(candidate.docId);
-      expiringMarkers += isPermanent || isUnconfirmed ? 0 : marker.units();
-      freedBytes -= isUnconfirmed ? 0 : (long) marker.units() * Eviction.UNIT_BYTES;
+      if (!isUnconfirmed) {
+        expiringMarkers += isLasting ? 0 : marker.units();
+        lastingMarkers +=
+            MarkerExpiry.Kind.LASTING.includes(marker, selection.policy) ? marker.units() : 0;
+        freedBytes -= (long) marker.units() * Eviction.UNIT_BYTES;
+      }
     }
   }
 }

@@ -9,17 +9,20 @@ import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.removal.Removal;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.Snapshot;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
-import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * Deletes the oldest markers of evicted documents, so that their size is bounded. All numbers of
@@ -27,89 +30,145 @@ import java.util.function.Predicate;
  */
 record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
   private static final long MARKERS_MAX = 200_000;
+  private static final long LASTING_MAX = 1_000_000;
 
-  /** The markers that can expire take at most this share of a size limit. */
+  /** The passing markers take at most this share of a size limit. */
   private static final double SIZE_SHARE = 0.05;
 
+  private static final double LASTING_SIZE_SHARE = 0.25;
   private static final int SUBSCRIBED_FACTOR = 5;
   private static final int PAGE = 10_000;
 
+  /** The markers that share a bound. */
+  enum Kind {
+    PASSING(Figure.EXPIRING_MARKERS),
+    LASTING(Figure.LASTING_MARKERS);
+
+    private final Figure count;
+
+    Kind(Figure count) {
+      this.count = count;
+    }
+
+    /**
+     * Returns whether a marker is of this kind. A node without a keeper needs the marker of a
+     * document that peers have changed repeatedly, because they can repeat an outdated state.
+     */
+    boolean includes(Eviction marker, RetentionPolicy policy) {
+      boolean isLasting =
+          marker.isLasting() && !policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
+      return this == PASSING
+          ? !isLasting
+          : isLasting && (!policy.keepers().isEmpty() || marker.ancestors().size() <= 1);
+    }
+
+    /** A subscriber keeps more markers, because each comparison lists all documents without one. */
+    private long max(long maxBytes, boolean isSubscribed) {
+      return this == LASTING
+          ? max(maxBytes, LASTING_SIZE_SHARE, LASTING_MAX)
+          : (isSubscribed ? SUBSCRIBED_FACTOR : 1) * max(maxBytes, SIZE_SHARE, MARKERS_MAX);
+    }
+
+    private static long max(long maxBytes, double share, long max) {
+      return maxBytes == 0 ? max : Math.min(max, (long) (maxBytes * share) / Eviction.UNIT_BYTES);
+    }
+  }
+
   /**
-   * Deletes a quarter of the markers if there are too many, and returns their number.
+   * Deletes a quarter of the markers of each kind that has too many, and returns their number.
    *
-   * @param isCounted whether the stored number of markers applies to this policy
+   * @param isCounted whether the stored numbers of markers apply to this policy
    */
   long run(RetentionPolicy policy, boolean isCounted) {
+    return run(Kind.PASSING, policy, isCounted) + run(Kind.LASTING, policy, isCounted);
+  }
+
+  private long run(Kind kind, RetentionPolicy policy, boolean isCounted) {
     long max;
     int shortId;
     try (Transaction transaction = context.database().begin(true)) {
-      max = max(policy.maxBytes(), context.peers().subscribes(transaction, collection));
-      if (isCounted
-          && new RetentionRecords(transaction, collection).get(Figure.EXPIRING_MARKERS) <= max) {
+      max = kind.max(policy.maxBytes(), context.peers().subscribes(transaction, collection));
+      if (isCounted && new RetentionRecords(transaction, collection).get(kind.count) <= max) {
         return 0;
       }
       shortId = transaction.catalog().shortId(collection.collectionId());
     }
-    var kept = new PriorityQueue<Long>();
-    var count = new AtomicLong();
+    Predicate<Eviction> canExpire =
+        marker -> marker.state() == Eviction.State.EVICTED && kind.includes(marker, policy);
+    LongStream.Builder units = LongStream.builder();
     scan(
         shortId,
         (docId, marker) -> {
-          if (canExpire(marker, policy)) {
-            count.addAndGet(marker.units());
-            kept.addAll(Collections.nCopies(marker.units(), marker.seq()));
-            while (kept.size() > max * 3 / 4) {
-              kept.remove();
-            }
+          for (int i = canExpire.test(marker) ? marker.units() : 0; i > 0; i--) {
+            units.add(marker.seq());
           }
         });
-    if (count.get() <= max) {
-      return deletePage(List.of(), marker -> false, count.get()); // corrects the stored number
+    long[] seqs = units.build().sorted().toArray();
+    int kept = seqs.length <= max ? seqs.length : (int) (max * 3 / 4);
+    long deleted = 0;
+    if (kept < seqs.length) {
+      long newestExpired = seqs[seqs.length - kept - 1];
+      deleted =
+          delete(
+              shortId,
+              canExpire.and(marker -> marker.seq() <= newestExpired),
+              (removal, page, epochSecond) -> noteExpiry(kind, removal, page, epochSecond));
     }
-    long oldestKept = kept.isEmpty() ? 0 : kept.element();
-    return delete(
-        shortId, marker -> canExpire(marker, policy) && marker.seq() < oldestKept, kept.size());
+    setCount(kind, kept);
+    return deleted;
   }
 
-  /** A subscriber keeps more markers, because each comparison lists all documents without one. */
-  private static long max(long maxBytes, boolean isSubscribed) {
-    if (maxBytes == 0) {
-      return isSubscribed ? SUBSCRIBED_FACTOR * MARKERS_MAX : MARKERS_MAX;
+  /** A document's key must outlast its marker, because a keeper may not send the key back. */
+  private void noteExpiry(Kind kind, Removal removal, Set<DocId> page, long epochSecond) {
+    removal.deleteKeys(page);
+    if (kind == Kind.LASTING) {
+      raise(removal, Figure.LASTING_EXPIRED_UNTIL, epochSecond);
     }
-    return (isSubscribed ? SUBSCRIBED_FACTOR : 1)
-        * Math.min(MARKERS_MAX, (long) (maxBytes * SIZE_SHARE) / Eviction.UNIT_BYTES);
   }
 
-  private static boolean canExpire(Eviction marker, RetentionPolicy policy) {
-    return (!marker.isPermanent() || policy.options().contains(RetentionPolicy.Option.WRITE_ONCE))
-        && marker.state() == Eviction.State.EVICTED;
+  /** Deletes the markers of a truncated collection, except those that wait for a sweep. */
+  void deleteAll(int shortId) {
+    delete(
+        shortId, marker -> marker.state() != Eviction.State.CLEARING, (removal, page, time) -> {});
+    Stream.of(Kind.values()).forEach(kind -> setCount(kind, 0));
   }
 
-  /**
-   * Deletes markers, and returns their number. {@code remaining} is the number of the other markers
-   * that can expire.
-   */
-  long delete(int shortId, Predicate<Eviction> isExpired, long remaining) {
+  private void setCount(Kind kind, long count) {
+    context
+        .database()
+        .remove(
+            removal -> {
+              new RetentionRecords(removal.transaction(), collection).set(kind.count, count);
+              return true;
+            });
+  }
+
+  /** Takes part in the deletion of some markers, the newest of which has a time. */
+  private interface PageListener {
+    void deleted(Removal removal, Set<DocId> page, long epochSecond);
+  }
+
+  private long delete(int shortId, Predicate<Eviction> isExpired, PageListener listener) {
     List<DocId> page = new ArrayList<>();
     var deleted = new AtomicLong();
     scan(
         shortId,
         (docId, marker) -> {
           if (isExpired.test(marker) && page.add(docId) && page.size() == PAGE) {
-            deleted.addAndGet(deletePage(page, isExpired, remaining));
+            deleted.addAndGet(deletePage(page, isExpired, listener));
             page.clear();
           }
         });
-    return deleted.get() + deletePage(page, isExpired, remaining);
+    return deleted.get() + deletePage(page, isExpired, listener);
   }
 
-  private int deletePage(List<DocId> page, Predicate<Eviction> isExpired, long remaining) {
+  private int deletePage(List<DocId> page, Predicate<Eviction> isExpired, PageListener listener) {
     return context
         .database()
         .remove(
             removal -> {
-              var records = new RetentionRecords(removal.transaction(), collection);
-              long until = records.get(Figure.UNMARKED_UNTIL);
+              Set<DocId> expired = new HashSet<>();
+              long until = 0;
               int deleted = 0;
               for (DocId docId : page) {
                 DocumentMarkers markers =
@@ -117,15 +176,23 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
                 Eviction marker = markers.eviction();
                 if (marker != null && isExpired.test(marker)) {
                   markers.delete(MarkerIndex.EVICTION);
+                  expired.add(docId);
                   deleted += marker.units();
                   until = Math.max(until, marker.epochSecond());
-                  removal.noteDigestChange();
                 }
               }
-              records.set(Figure.UNMARKED_UNTIL, until);
-              records.set(Figure.EXPIRING_MARKERS, remaining);
+              if (deleted > 0) {
+                removal.noteDigestChange();
+                raise(removal, Figure.UNMARKED_UNTIL, until);
+                listener.deleted(removal, expired, until);
+              }
               return deleted;
             });
+  }
+
+  private void raise(Removal removal, Figure time, long epochSecond) {
+    var records = new RetentionRecords(removal.transaction(), collection);
+    records.set(time, Math.max(records.get(time), epochSecond));
   }
 
   private void scan(int shortId, BiConsumer<DocId, Eviction> visitor) {

@@ -78,7 +78,8 @@ final class Preview {
     try (Snapshot snapshot = context.store().snapshot()) {
       StorageReport.Usage usage =
           new StorageScan(context, transaction, snapshot).measure(List.of(collection)).get(0);
-      if (CollectionSizes.withReserve(usage.markerBytes()) > policy.maxBytes() / 2) {
+      if (policy.keepers().isEmpty()
+          && CollectionSizes.withReserve(usage.markerBytes()) > policy.maxBytes() / 2) {
         problems.add(
             "markers that cannot expire take more than half of the size limit: raise the limit, or choose write-once if no evicted document or key is written again");
       }

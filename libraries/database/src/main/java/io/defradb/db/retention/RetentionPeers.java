@@ -48,6 +48,11 @@ public interface RetentionPeers {
             Confirmation.refusal("replication is not running on this node")));
   }
 
+  /** Returns whether as many keepers are connected as a policy needs. */
+  default boolean hasQuorum(RetentionPolicy policy) {
+    return false;
+  }
+
   /** Returns what the replicators have not delivered of a collection. */
   default List<Hold> holds(Transaction transaction, CollectionVersion collection) {
     return transaction.local().list(Space.REPLICATOR, new byte[] {'r'}, 1).isEmpty()

@@ -1,8 +1,5 @@
 package io.defradb.db.retention;
 
-import org.junit.jupiter.api.Test;
-
-
 import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.EntryCollections;

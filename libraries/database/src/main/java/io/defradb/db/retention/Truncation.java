@@ -52,8 +52,7 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
         removed += page.removed;
         from = page.next;
       }
-      new MarkerExpiry(context, collection)
-          .delete(shortId, marker -> marker.state() != Eviction.State.CLEARING, 0);
+      new MarkerExpiry(context, collection).deleteAll(shortId);
     } finally {
       context.peers().announceRemoval();
     }

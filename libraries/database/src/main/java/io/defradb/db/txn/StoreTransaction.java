@@ -334,6 +334,7 @@ final class StoreTransaction implements Transaction {
         new StoreWriter(
             principal.isAnonymous() ? target : target.withUser(principal.did()),
             new KeyFinder(documents(unrestricted), local()),
+            local(),
             database.settings(),
             access,
             principal.with(new RoleCheckedWriter.Unchecked(principal.rights())),

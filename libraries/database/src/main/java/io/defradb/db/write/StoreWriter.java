@@ -9,6 +9,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.db.Catalog;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.LocalState;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CommitList;
@@ -25,6 +26,7 @@ import io.defradb.db.log.Origin;
 import io.defradb.db.marker.DocumentMarkers;
 import io.defradb.db.migrate.Migrations;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
@@ -36,6 +38,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -64,6 +67,10 @@ public final class StoreWriter implements DocumentWriter {
   private final DocumentChange.Tools tools;
   private final Embeddings embeddings;
   private final KeyedWrites keyed;
+  private final LocalState local;
+
+  /** How much longer this writer waits for retention to free space. */
+  private Duration patience = Duration.ofSeconds(10);
 
   /** The settings for writes, shared by all transactions of a database. */
   public record WriteSettings(
@@ -87,6 +94,7 @@ public final class StoreWriter implements DocumentWriter {
   public StoreWriter(
       ApplyContext target,
       KeyFinder finder,
+      LocalState local,
       WriteSettings settings,
       DocumentAccess access,
       Principal principal,
@@ -94,6 +102,7 @@ public final class StoreWriter implements DocumentWriter {
     this.migrations = migrations;
     this.target = target;
     this.finder = finder;
+    this.local = local;
     this.random = settings.random();
     this.overlay = target.overlay();
     this.catalog = target.catalog();
@@ -254,7 +263,7 @@ public final class StoreWriter implements DocumentWriter {
     requireWritable();
     requireOwnerKey(collection);
     target.markers().of(collection.collectionId(), docId).requireNew();
-    target.sizeLimits().requireRoom(collection);
+    patience = target.sizeLimits().awaitRoom(collection, patience);
     checkEncryption(collection, encryption);
     planned.forEach(it -> RelationRules.check(target, collection, docId, it.fields().values()));
     atomically(
@@ -351,7 +360,7 @@ public final class StoreWriter implements DocumentWriter {
       BiConsumer<DocumentChange, RecordView> first) {
     requireChangeable(collection);
     requireNotEvicted(collection, docId);
-    target.sizeLimits().requireRoom(collection);
+    patience = target.sizeLimits().awaitRoom(collection, patience);
     byte[] key = DocumentKey.of(catalog.shortId(collection.collectionId()), docId);
     byte[] stored = key == null ? null : overlay.get(ColumnFamilies.STATE, key);
     if (key == null
@@ -431,6 +440,21 @@ public final class StoreWriter implements DocumentWriter {
         && isAllowed(collection, docId, DocumentAccess.Permission.READ)) {
       markers.requireNotEvicted();
     }
+    if (mayBeEvicted(collection, docId) && markers.eviction() == null && !markers.isErased()) {
+      throw new DefraException(
+          ErrorCode.DOCUMENT_EVICTED,
+          "this node lacks the document, and no longer knows whether it has evicted it: bring it back with `p2p document sync`, or change it on a keeper",
+          "DocID",
+          docId);
+    }
+  }
+
+  private boolean mayBeEvicted(CollectionVersion collection, DocId docId) {
+    int shortId = catalog.shortId(collection.collectionId());
+    byte[] key = DocumentKey.of(shortId, docId);
+    return key != null
+        && overlay.get(ColumnFamilies.STATE, key) == null
+        && new RetentionRecords(local, shortId).hasLastingExpired();
   }
 
   /** Runs a change. If it fails, its entries and commits are removed. */

@@ -143,7 +143,8 @@ final class PushingServices implements AutoCloseable {
             replicators,
             audit,
             new AbsentReaders(host, transport.views),
-            recovery::isRecovering));
+            recovery::isRecovering,
+            truncated::hold));
     erasure =
         new ErasureExchange(
             host,

@@ -342,12 +342,13 @@ class EvictionTest extends RetentionNodes {
   }
 
   @Test
-  void givenMarkersOfChangedDocuments_thenTheStatusNamesThemAndWriteOnceReleasesThem() {
+  void givenMarkersThatNoKeeperReplaces_thenTheStatusNamesThemAndWriteOnceReleasesThem() {
     hub.retention().set(READING, afterKafka(null, 1_000_000, 0));
-    for (int second = 0; second < 70; second++) {
-      for (int i = 0; i < 100; i++) {
-        increment(hub, create(hub, second + "/" + i), 1);
+    for (int second = 0; second < 60; second++) {
+      for (int i = 0; i < 10; i++) {
+        increment(edge, create(edge, second + "/" + i), 25);
       }
+      run(1);
       deliver();
       run(3);
     }
@@ -371,7 +372,7 @@ class EvictionTest extends RetentionNodes {
     hub.kill();
     edge.retention().set(READING, maxSize());
 
-    assertThatThrownBy(() -> load(0, 30, () -> {}))
+    assertThatThrownBy(() -> load(0, 60, () -> {}))
         .hasMessageContainingAll("size limit", hub.id().toString(), "is not connected");
     int accepted = readings(edge).size();
     hub.start();
@@ -438,13 +439,13 @@ class EvictionTest extends RetentionNodes {
     SimulatedNode other = secondKeeper(1);
     SimulatedDisk.Copy copy = hub.disk().copy();
     other.kill();
-    load(0, 15, () -> {});
+    load(0, 35, () -> {});
     run(5);
     await(edge.replication().deleteReplicator(hub.asTarget(true)));
     hub.kill();
     other.start();
     push(edge, other);
-    load(15, 100, () -> {});
+    load(35, 100, () -> {});
     assertThat(edge.replication().account().entries()).isEmpty();
 
     if (isRestored) {

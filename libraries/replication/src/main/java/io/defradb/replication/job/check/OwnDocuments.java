@@ -152,21 +152,28 @@ final class OwnDocuments {
     return sent.contains(docId) || received.contains(docId);
   }
 
-  /** Returns a head of the oldest marker that can expire; {@code null} if none has expired. */
+  /**
+   * Returns a head of the oldest marker after which none has expired; {@code null} if none has
+   * expired at all.
+   */
   @Nullable Cid oldestMarked() {
     if (Copy.unmarkedUntil(transaction, collection).isEmpty()) {
       return null;
     }
-    RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
-    boolean allExpire =
+    var records = new RetentionRecords(transaction, collection);
+    RetentionPolicy policy = records.policy();
+    boolean expireAlike =
         policy != null && policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
+    boolean hasLastingExpired = records.hasLastingExpired();
+    long lastingUntil = records.get(RetentionRecords.Figure.LASTING_EXPIRED_UNTIL);
+    boolean isLastingLater = lastingUntil >= records.get(RetentionRecords.Figure.UNMARKED_UNTIL);
     Eviction oldest = null;
     try (Cursor markers =
         transaction.markers().evictions(collection.collectionId(), ChainHeads.COLLECTION, null)) {
       while (markers.next()) {
         Eviction marker = transaction.markers().decode(markers.value());
         if (!marker.heads().isEmpty()
-            && (allExpire || !marker.isPermanent())
+            && (expireAlike || marker.isLasting() == (hasLastingExpired && isLastingLater))
             && (oldest == null || marker.seq() < oldest.seq())) {
           oldest = marker;
         }

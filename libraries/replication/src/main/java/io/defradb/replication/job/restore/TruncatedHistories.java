@@ -11,6 +11,7 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.RetentionPeers;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -25,6 +26,7 @@ import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.gate.reader.WrittenDocuments;
 import io.defradb.replication.job.replicator.PushProgress;
+import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.schedule.Backoff;
@@ -38,6 +40,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,12 +49,12 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
- * Fetches the earlier commits of keys that a device has truncated and created again, so that its
- * new writes are repeated and win. No flow returns them if the collection only flows up. The sign
- * is a lost write that a hub has reported. Only a few of those are listed, so all stored documents
- * of the collection are examined once one has lost for this reason. A creation that equals the
- * earlier one gives no such sign, so the device also asks a hub about each key that it creates.
- * Thread-safe.
+ * Fetches the earlier commits of keys that a device has created again, after a truncation or after
+ * their markers have expired, so that its new writes are repeated and win. No flow returns them if
+ * the collection only flows up. The sign is a lost write that a hub has reported. Only a few of
+ * those are listed, so all stored documents of the collection are examined once one has lost for
+ * this reason. A creation that equals the earlier one gives no such sign, so the device also asks a
+ * hub about each key that it creates. Thread-safe.
  *
  * <pre>
  * 't' -> the position up to which the creations in the log are examined, in the space of replicators
@@ -91,8 +94,42 @@ public final class TruncatedHistories {
     return transaction.catalog().active().stream()
         .filter(
             it ->
-                isTruncated(transaction, it) && commitReturn.views().rules().flows().onlySends(it))
+                hasExpiredKeys(transaction, it)
+                    || (isTruncated(transaction, it)
+                        && commitReturn.views().rules().flows().onlySends(it)))
         .toList();
+  }
+
+  /**
+   * Keeps retention from evicting a created key before a peer was asked about it. Reads the store.
+   */
+  public Optional<RetentionPeers.Hold> hold(Transaction transaction, CollectionVersion collection) {
+    if (!hasExpiredKeys(transaction, collection) || connectedPeers().isEmpty()) {
+      return Optional.empty();
+    }
+    task.request();
+    return Optional.of(
+        new RetentionPeers.Hold(
+            position(transaction),
+            Set.of(),
+            "this node still asks its peers whether it has written their keys before"));
+  }
+
+  private static boolean hasExpiredKeys(Transaction transaction, CollectionVersion collection) {
+    return collection.identity().hasKey()
+        && new RetentionRecords(transaction, collection).hasLastingExpired();
+  }
+
+  private List<PeerId> connectedPeers() {
+    return commitReturn.replicators().peers().stream().filter(host::isConnected).toList();
+  }
+
+  /** Returns whether a peer has a collection from this node, and can list what it has. */
+  private boolean canList(PeerId peer, CollectionVersion collection) {
+    return host.peers().protocols(peer).contains(ExchangeProtocol.CHECK_ID)
+        && database
+            .read(it -> new PushProgress(it, peer).deliveredSeq(collection.collectionId()))
+            .isPresent();
   }
 
   private static boolean isTruncated(Transaction transaction, CollectionVersion collection) {
@@ -106,10 +143,10 @@ public final class TruncatedHistories {
     return stored == null ? 0 : new ByteSource(stored).varint();
   }
 
-  /** Returns whether this node has created a key after a truncation, and has asked no hub yet. */
+  /** Returns whether this node has created a key that it may have had, and has asked no hub yet. */
   static boolean mayBeRecreated(
       Transaction transaction, CollectionVersion collection, List<Cid> heads) {
-    return isTruncated(transaction, collection)
+    return (isTruncated(transaction, collection) || hasExpiredKeys(transaction, collection))
         && new OwnCommits(transaction.commits())
             .hasAny(heads, position(transaction), entry -> entry.op() == LogEntry.Op.CREATE);
   }
@@ -127,7 +164,7 @@ public final class TruncatedHistories {
                 .filter(it -> it.cause() == Problem.Cause.LOST_WRITE && !examined.contains(it))
                 .filter(it -> it.collection().equals(collection.name()))
                 .toList();
-        if (!lost.isEmpty() && host.isConnected(peer)) {
+        if (!lost.isEmpty() && host.isConnected(peer) && canList(peer, collection)) {
           all =
               all.thenComposeAsync(
                   before -> examine(peer, collection, lost).thenApply(now -> before && now),
@@ -143,21 +180,23 @@ public final class TruncatedHistories {
 
   /** Fetches the earlier commits of the stored documents that the next part of the log creates. */
   private CompletionStage<Outcome> examineCreations() {
-    List<PeerId> peers =
-        commitReturn.replicators().peers().stream().filter(host::isConnected).toList();
-    if (peers.isEmpty()) {
+    List<PeerId> peers = connectedPeers();
+    if (peers.isEmpty() || peers.stream().anyMatch(it -> host.peers().protocols(it).isEmpty())) {
       return Outcome.DONE.now();
     }
     Map<CollectionVersion, List<DocId>> created = new LinkedHashMap<>();
     LogBatch batch = database.read(transaction -> readCreations(transaction, peers, created));
-    if (created.isEmpty() && !batch.isFull()) {
+    if (batch.entries().isEmpty()) {
       return Outcome.DONE.now();
     }
     CompletionStage<?> all = CompletableFuture.completedFuture(true);
     for (PeerId peer : peers) {
       for (Map.Entry<CollectionVersion, List<DocId>> next : created.entrySet()) {
-        all =
-            all.thenComposeAsync(done -> fetchEach(peer, next.getKey(), next.getValue()), workers);
+        if (canList(peer, next.getKey())) {
+          all =
+              all.thenComposeAsync(
+                  done -> fetchEach(peer, next.getKey(), next.getValue()), workers);
+        }
       }
     }
     return all.thenApplyAsync(

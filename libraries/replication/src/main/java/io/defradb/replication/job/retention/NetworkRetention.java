@@ -27,12 +27,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
  * Gives retention the responses of keepers, and the progress of replicators. Thread-safe.
  *
  * @param isRecovering tests whether a replicator's target may still return lost commits
+ * @param recreatedKeys holds the created keys that this node may have written before
  */
 public record NetworkRetention(
     Host host,
@@ -40,7 +42,8 @@ public record NetworkRetention(
     Replicators replicators,
     KeeperAudit keeperAudit,
     AbsentReaders absentReaders,
-    Predicate<PeerId> isRecovering)
+    Predicate<PeerId> isRecovering,
+    BiFunction<Transaction, CollectionVersion, Optional<Hold>> recreatedKeys)
     implements RetentionPeers {
 
   @Override
@@ -80,6 +83,16 @@ public record NetworkRetention(
   }
 
   @Override
+  public boolean hasQuorum(RetentionPolicy policy) {
+    try {
+      return policy.keepers().stream().filter(new KeeperClient(host)::isConnected).count()
+          >= policy.quorum();
+    } catch (DefraException malformed) { // the status reports it
+      return false;
+    }
+  }
+
+  @Override
   public void announceRemoval() {
     keeperAudit.announceRemoval();
   }
@@ -112,6 +125,7 @@ public record NetworkRetention(
                               + " has not acknowledged them"
                               + (host.isConnected(peer) ? "" : ", and is not connected"))));
     }
+    recreatedKeys.apply(transaction, collection).ifPresent(holds::add);
     return holds;
   }
 

@@ -1,0 +1,130 @@
+package io.defradb.replication.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.document.DocId;
+import io.defradb.replication.testing.RetentionNodes;
+import io.defradb.replication.testing.SimulatedNode;
+import io.defradb.storage.Cursor;
+import io.defradb.storage.KeyRange;
+import io.defradb.storage.Snapshot;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A node with a size limit forgets its markers, fingerprints and keys, and loses no write. */
+@Tag("slow")
+class BoundedNodeTest extends RetentionNodes {
+  private static final String STOCK = "Stock";
+
+  @Test
+  void givenKeysWhoseMarkersHaveExpired_whenTheyAreCreatedAgain_thenTheNewValuesWin() {
+    List<String> histories = List.of("1", "9", "1 9", "9 3", "5 1 9");
+    for (String history : histories) {
+      List<String> amounts = List.of(history.split(" "));
+      DocId docId = stock(history, amounts.get(0));
+      amounts.stream()
+          .skip(1)
+          .forEach(amount -> edge.replica().update(STOCK, docId, "{\"amount\":" + amount + "}"));
+    }
+    DocId deleted = stock("deleted", "1");
+    fillWithKeys(0, 55);
+    long size = edge.replica().store().sizeBytes();
+
+    histories.forEach(history -> stock(history, "1"));
+    assertThatThrownBy(() -> edge.replica().delete(STOCK, deleted))
+        .hasMessageContaining("no longer knows whether it has evicted it");
+    fillWithKeys(55, 110);
+    run(60);
+
+    assertThat(edge.replica().store().sizeBytes()).isLessThan(size * 5 / 4);
+    assertThat(hub.replica().state().get(STOCK))
+        .hasSize(11_006)
+        .filteredOn(it -> histories.contains(it.get("sku").asText()))
+        .extracting(it -> it.get("amount").asInt())
+        .containsExactly(1, 1, 1, 1, 1);
+    assertThat(edge.replication().account().entries()).isEmpty();
+    edge.retention().set(STOCK, null);
+    sync(STOCK, deleted);
+    edge.replica().delete(STOCK, deleted);
+  }
+
+  @Test
+  void givenExpiredFingerprints_whenLateAndRepeatedCommitsArrive_thenEachIncrementCountsOnce() {
+    SimulatedNode late = node("late", true);
+    DocId docId = create(edge, "meter");
+    increment(edge, docId, 20);
+    push(edge, late);
+    run(5);
+    await(edge.replication().deleteReplicator(late.asTarget(true)));
+    increment(late, docId, 7);
+
+    hub.retention().set(READING, afterKafka(null, 1_000_000, 2));
+    for (int second = 0; second < 20; second++) {
+      increment(edge, docId, 100);
+      run(1);
+      deliver();
+    }
+    run(10);
+    assertThat(records(hub, READING, it -> it.get(Figure.FINGERPRINTS)).longValue())
+        .isBetween(1L, 2_300L);
+    assertThat(bytes(hub)).isLessThan(150_000);
+    push(late, hub);
+    run(60);
+    increment(edge, docId, 1);
+    increment(late, docId, 1);
+    run(60);
+
+    assertThat(total(hub)).isEqualTo(20 + 7 + 2_000 + 2);
+    assertThat(List.of(edge, late)).allMatch(it -> it.replication().account().pending() == 0);
+  }
+
+  @Test
+  void givenEncryptedDocuments_whenTheirMarkersExpire_thenTheirKeysAreDeleted() {
+    var encrypted = new EncryptionChoice(true, Set.of());
+    edge.retention().set(READING, maxSize());
+    load(0, 35, i -> edge.replica().create(READING, "{\"name\":\"" + i + "\"}", encrypted));
+    run(10);
+
+    assertThat(readings(hub)).hasSize(3_500);
+    assertThat(keys(hub)).isEqualTo(3_500);
+    assertThat(keys(edge)).isBetween(readings(edge).size(), readings(edge).size() + 700);
+  }
+
+  private static int keys(SimulatedNode node) {
+    int count = 0;
+    try (Snapshot snapshot = node.replica().store().snapshot();
+        Cursor keys = snapshot.cursor(ColumnFamilies.ENCRYPTION, KeyRange.ALL, false)) {
+      while (keys.next()) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  private DocId stock(String sku, String amount) {
+    return edge.replica()
+        .create(
+            STOCK, "{\"sku\":\"" + sku + "\",\"amount\":" + amount + "}", EncryptionChoice.NONE);
+  }
+
+  private void fillWithKeys(int fromSecond, int toSecond) {
+    edge.retention().set(STOCK, maxSize());
+    load(fromSecond, toSecond, i -> stock("s" + i, "0"));
+  }
+
+  /** Writes 100 documents per second. */
+  private void load(int fromSecond, int toSecond, IntConsumer write) {
+    for (int second = fromSecond; second < toSecond; second++) {
+      IntStream.range(100 * second, 100 * second + 100).forEach(write);
+      run(1);
+    }
+  }
+}
