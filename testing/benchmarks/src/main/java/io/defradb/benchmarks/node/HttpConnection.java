@@ -40,6 +40,10 @@ public final class HttpConnection implements AutoCloseable {
     out = socket.getOutputStream();
   }
 
+  int port() {
+    return socket.getPort();
+  }
+
   /**
    * Returns the data of a GraphQL response unparsed. Repeats the request after a transaction
    * conflict, like a client; throws on any other error.

@@ -3,8 +3,10 @@ package io.defradb.benchmarks.node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A database node that a benchmark runs as a child process, to measure its startup time, CPU time
@@ -93,7 +95,28 @@ final class NodeProcess {
 
   /** Returns the CPU time of all threads of the node. */
   long cpuMicros() throws IOException {
-    String stat = Files.readString(proc("stat"), StandardCharsets.ISO_8859_1);
+    return cpuMicros(proc("stat"));
+  }
+
+  /** Returns the CPU time of the node without that of Java's compilers. */
+  long workMicros() throws IOException {
+    long micros = cpuMicros();
+    try (Stream<Path> threads = Files.list(proc("task"))) {
+      for (Path thread : threads.toList()) {
+        try {
+          if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
+            micros -= cpuMicros(thread.resolve("stat"));
+          }
+        } catch (NoSuchFileException ended) {
+          // The process's total has its time.
+        }
+      }
+    }
+    return micros;
+  }
+
+  private static long cpuMicros(Path file) throws IOException {
+    String stat = Files.readString(file, StandardCharsets.ISO_8859_1);
     String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
     return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
   }
