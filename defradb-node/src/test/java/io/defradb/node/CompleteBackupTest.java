@@ -237,7 +237,8 @@ class CompleteBackupTest {
   @Test
   void givenDamage_whenVerified_thenItFailsAndAFullBackupRepairsTheTarget() throws Exception {
     try (var source = new BackedUpNode(folder, ITEMS)) {
-      source.addItems(1, 100);
+      source.addItems(
+          1, 1_000); // the damaged block is not at the end of the log, which is read first
       String verify = "backup verify target --rootdir node";
       source.cli.run("backup create target").ok();
       Path manifest = files(folder.resolve("target/backups")).get(0);

@@ -7,7 +7,11 @@ import static org.awaitility.Awaitility.await;
 import io.defradb.cli.InProcessCli;
 import io.defradb.crypto.KeyType;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.log.EncodedBlock;
+import io.defradb.db.log.Frame;
+import io.defradb.db.log.FrameWriter;
 import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogRecord;
 import io.defradb.engine.StoreLocation;
 import io.defradb.node.testing.Findings;
 import io.defradb.node.testing.Library;
@@ -32,6 +36,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,16 +114,30 @@ class RepairCommandsTest {
 
   /** Deletes the log entry that has created the book 3, whose counter was incremented later. */
   private void loseCommit() {
-    long[] seq = {0};
+    Predicate<LogRecord> isLost =
+        record -> record.blocks().stream().anyMatch(block -> text(block).contains("book 3"));
     change(
-        LogKeys.IMAGES,
+        LogKeys.ENTRIES,
         (entry, batch) -> {
-          if (seq[0] == 0
-              && new String(entry.value(), StandardCharsets.ISO_8859_1).contains("book 3")) {
-            seq[0] = LogKeys.seq(entry.key());
-            batch.delete(LogKeys.ENTRIES, entry.key());
+          Frame frame = Frame.decode(LogKeys.seq(entry.key()), entry.value());
+          if (frame.records().stream().anyMatch(isLost)) {
+            byte[] rest = frame.without(isLost);
+            if (rest == null) {
+              batch.delete(LogKeys.ENTRIES, entry.key());
+            } else {
+              batch.put(LogKeys.ENTRIES, entry.key(), rest);
+            }
           }
         });
+  }
+
+  private static String text(EncodedBlock block) {
+    return new String(block.bytes(), StandardCharsets.ISO_8859_1);
+  }
+
+  private static EncodedBlock withOtherTitle(EncodedBlock block) {
+    byte[] bytes = text(block).replace("book 5", "cook 5").getBytes(StandardCharsets.ISO_8859_1);
+    return new EncodedBlock(block.cid(), bytes, null);
   }
 
   private void deleteTables(ColumnFamily column) throws IOException {
@@ -305,11 +324,17 @@ class RepairCommandsTest {
     change(
         LogKeys.ENTRIES,
         (entry, batch) -> {
-          String pack = new String(entry.value(), StandardCharsets.ISO_8859_1);
-          batch.put(
-              LogKeys.ENTRIES,
-              entry.key(),
-              pack.replace("book 5", "cook 5").getBytes(StandardCharsets.ISO_8859_1));
+          long key = LogKeys.seq(entry.key());
+          var frame = new FrameWriter();
+          for (LogRecord record : Frame.decode(key, entry.value()).records()) {
+            frame.add(
+                record.seq(),
+                record.entries(),
+                record.blocksOfFirst(),
+                record.blocks().stream().map(RepairCommandsTest::withOtherTitle).toList(),
+                record.impliesImage());
+          }
+          batch.put(LogKeys.ENTRIES, entry.key(), frame.finish(key));
         });
 
     assertThat(run("verify"))
