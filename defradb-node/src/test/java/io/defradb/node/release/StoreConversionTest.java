@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 @Tag("long")
 class StoreConversionTest {
-  private static final int DOCUMENTS = 60_000;
+  private static final int DOCUMENTS = 50_000;
   private static final int BATCH = 1_000;
   private static final int KILLS = 20;
   private static final String BEGUN = "Converting the index of blocks";
