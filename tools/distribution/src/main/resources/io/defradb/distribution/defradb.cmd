@@ -14,7 +14,7 @@ set heap=-Xmx256m
 set archive=
 :word
 if "%~1"=="" goto run
-if "%~1"=="backup" set "heap=-Xmx512m -XX:TieredStopAtLevel=4"
+for %%c in (backup verify repair) do if "%~1"=="%%c" set "heap=-Xmx512m -XX:TieredStopAtLevel=4"
 for %%w in (backup fleet keyring identity version completion help) do if "%~1"=="%%w" goto run
 if "%~1"=="client" set archive=-XX:+AutoCreateSharedArchive "-XX:SharedArchiveFile=%home%\lib\client.jsa"
 if "%~1"=="start" set archive=-XX:+AutoCreateSharedArchive "-XX:SharedArchiveFile=%home%\lib\node.jsa"

@@ -72,7 +72,7 @@ public final class Rebuild {
 
   /** Rebuilds the store, and returns whether commits were taken out of the log. */
   public boolean run() {
-    pages.scan(database, false, LogKeys.ENTRIES, "commits", this::followLog);
+    pages.scan(database, false, LogKeys.ENTRIES, "log frames", this::followLog);
     database.inspect(false, this::storeCollectionHeads);
     pages.scan(database, false, ColumnFamilies.STATE, "documents", this::rebuildDocument);
     if (hasLoss) {

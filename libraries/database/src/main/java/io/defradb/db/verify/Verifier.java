@@ -55,7 +55,7 @@ public final class Verifier {
     scan(database, ColumnFamilies.LOCAL, "local records", EntryChecks::local);
     scan(database, ColumnFamilies.ENCRYPTION, "document keys", EntryChecks::digest);
     scan(database, ColumnFamilies.PENDING, "pending blocks", EntryChecks::digest);
-    scan(database, LogKeys.ENTRIES, "commits", new EntryChecks()::log);
+    scan(database, LogKeys.ENTRIES, "log frames", new EntryChecks()::log);
     scan(database, ColumnFamilies.BLOCK_INDEX, "block locations", readable);
     scan(database, LogKeys.IMAGES, "change images", EntryChecks::image);
     scan(database, ColumnFamilies.STATE, "documents", EntryChecks::document);
