@@ -25,7 +25,7 @@ final class ImpliedHead extends AbstractList<Head> {
   private final @Nullable Context context;
   private @Nullable Head head;
 
-  /** What a block has besides the parts that its record stores. */
+  /** The inputs of a block that the record of its document does not store. */
   record Context(DocId docId, VersionNumbers versions) {
     /** Returns the name of a field that is part of a version's ID, and so never changes. */
     @Nullable String name(@Nullable CollectionVersion version, int field) {

@@ -35,7 +35,7 @@ final class FramedRecord implements LogRecord {
   private @Nullable List<EncodedBlock> blocks;
   private int blocksOfFirst;
 
-  /** What the records of a frame share. */
+  /** The time, names and shapes that the records of a frame share. */
   record Dictionary(Instant time, SymbolReader symbols, List<EntryShape> shapes) {
     static Dictionary read(ByteSource in) {
       Instant time = plus(Instant.EPOCH, in.signed(), in.varint());

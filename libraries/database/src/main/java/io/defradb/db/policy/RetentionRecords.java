@@ -39,7 +39,7 @@ public final class RetentionRecords {
     DROPPED_DOCUMENTS('D'),
     /** The number of markers that expire first. A large marker counts several times. */
     EXPIRING_MARKERS('M'),
-    /** The same number for lasting markers. */
+    /** The number of lasting markers. A large marker counts several times. */
     LASTING_MARKERS('P'),
     /** The time, in epoch seconds, up to which lasting markers have expired. */
     LASTING_EXPIRED_UNTIL('K'),
