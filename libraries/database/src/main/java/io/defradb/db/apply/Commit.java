@@ -44,9 +44,4 @@ public record Commit(
   public boolean impliesImage() {
     return image != null && image.length == 0;
   }
-
-  /** Returns this commit without the parts that the next entry covers. */
-  Commit coveredByNext() {
-    return new Commit(entry, blocks, null, null);
-  }
 }

@@ -39,16 +39,12 @@ public final class CommitList {
     return image == null ? sum : sum + image.length;
   }
 
-  void replaceLast(Commit commit) {
-    removeFrom(commits.size() - 1);
-    add(commit);
-  }
-
   /** Gives the last entry another time, if it is a commit. */
   public void stampLast(Instant time) {
     if (!commits.isEmpty() && last().entry().cid() != null) {
       Commit last = last();
-      replaceLast(new Commit(last.entry().at(time), last.blocks(), last.image(), last.stateKey()));
+      removeFrom(commits.size() - 1);
+      add(new Commit(last.entry().at(time), last.blocks(), last.image(), last.stateKey()));
     }
   }
 

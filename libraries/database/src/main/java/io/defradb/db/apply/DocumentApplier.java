@@ -46,6 +46,7 @@ public final class DocumentApplier {
   private @Nullable SortedMap<String, Bytes> before;
   private LogEntry.Kind kind = LogEntry.Kind.DOCUMENT;
   private boolean isKnown;
+  private boolean isCoveredByNext;
   private boolean coversCreate;
   private boolean isKeyChecked;
   private Collection<String> unlinked = List.of();
@@ -154,25 +155,28 @@ public final class DocumentApplier {
             signer,
             wasDeleted,
             conflicts);
-    LogImage image = image(names, after);
-    boolean isImplied = (op == LogEntry.Op.CREATE || coversCreate) && isImplied(image, blocks);
-    target
-        .commits()
-        .add(new Commit(entry, blocks, isImplied ? new byte[0] : LogCodec.encode(image), key));
+    if (isCoveredByNext) {
+      target.commits().add(new Commit(entry, blocks, null, null));
+    } else {
+      LogImage image = image(names, after);
+      boolean isImplied = (op == LogEntry.Op.CREATE || coversCreate) && isImplied(image, blocks);
+      target
+          .commits()
+          .add(new Commit(entry, blocks, isImplied ? new byte[0] : LogCodec.encode(image), key));
+    }
     before = after;
-    coversCreate = false;
+    coversCreate = isCoveredByNext;
+    isCoveredByNext = false;
     return op;
   }
 
   /**
-   * Removes the image of the commit just finished, which created the document; the next commit's
-   * image covers both. The next commit must directly follow in the log, and change only fields that
-   * it links to.
+   * Omits the image of the commit that is finished next, which creates the document. The image of
+   * the commit after it covers both. That commit must directly follow in the log, and change only
+   * fields that it links to.
    */
   public void coverCreate() {
-    CommitList commits = target.commits();
-    commits.replaceLast(commits.last().coveredByNext());
-    coversCreate = true;
+    isCoveredByNext = true;
   }
 
   /**

@@ -9,12 +9,13 @@ import java.nio.ByteBuffer;
  */
 final class IndexEntry {
   static final int OFFSET_BITS = 28;
+  static final int HASH_BITS = Long.SIZE - 1 - OFFSET_BITS;
   static final long OFFSET_MAX = (1L << OFFSET_BITS) - 1;
 
   private IndexEntry() {}
 
   static long hash(Cid cid) {
-    return ByteBuffer.wrap(cid.digest().unsafeArray()).getLong() >>> (OFFSET_BITS + 1);
+    return ByteBuffer.wrap(cid.digest().unsafeArray()).getLong() >>> (Long.SIZE - HASH_BITS);
   }
 
   static long of(long hash, long offset) {

@@ -5,16 +5,25 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** The newest entries of the index, in a hash table in memory. Thread-safe. */
+/**
+ * The newest entries of the index, in memory. The first bits of a digest select an unsorted bucket.
+ * Appending touches few cache lines, and small buckets are quickly searched and sorted.
+ * Thread-safe.
+ */
 final class IndexTable {
+  private static final int BUCKET_BITS = 10;
+  private static final long[] EMPTY = {};
+
   /** All records of the table have greater numbers. */
   final long base;
 
-  private long[] slots = new long[1024];
+  private final long[][] buckets = new long[1 << BUCKET_BITS][];
+  private final int[] sizes = new int[buckets.length];
   private int size;
 
   IndexTable(long base) {
     this.base = base;
+    Arrays.fill(buckets, EMPTY);
   }
 
   synchronized int size() {
@@ -27,35 +36,26 @@ final class IndexTable {
   }
 
   synchronized void add(long hash, long seq) {
-    if (2 * size == slots.length) {
-      long[] more = new long[2 * slots.length];
-      for (long entry : slots) {
-        if (entry != 0) {
-          insert(more, entry);
-        }
-      }
-      slots = more;
+    int bucket = bucket(hash);
+    if (sizes[bucket] == buckets[bucket].length) {
+      buckets[bucket] = Arrays.copyOf(buckets[bucket], Math.max(5, 2 * sizes[bucket]));
     }
-    insert(slots, IndexEntry.of(hash, seq - base));
+    buckets[bucket][sizes[bucket]++] = IndexEntry.of(hash, seq - base);
     size++;
   }
 
-  private static void insert(long[] slots, long entry) {
-    int mask = slots.length - 1;
-    int slot = (int) IndexEntry.hash(entry) & mask;
-    while (slots[slot] != 0) {
-      slot = (slot + 1) & mask;
-    }
-    slots[slot] = entry;
+  private static int bucket(long hash) {
+    return (int) (hash >>> (IndexEntry.HASH_BITS - BUCKET_BITS));
   }
 
   /** Returns the numbers of the records that may have a block, the newest first. */
   synchronized List<Long> find(long hash) {
     List<Long> seqs = new ArrayList<>();
-    int mask = slots.length - 1;
-    for (int slot = (int) hash & mask; slots[slot] != 0; slot = (slot + 1) & mask) {
-      if (IndexEntry.hash(slots[slot]) == hash) {
-        seqs.add(base + IndexEntry.offset(slots[slot]));
+    int bucket = bucket(hash);
+    long[] entries = buckets[bucket];
+    for (int i = sizes[bucket] - 1; i >= 0; i--) {
+      if (IndexEntry.hash(entries[i]) == hash) {
+        seqs.add(base + IndexEntry.offset(entries[i]));
       }
     }
     seqs.sort(Comparator.reverseOrder());
@@ -64,19 +64,15 @@ final class IndexTable {
 
   /** Adds the entries to a run with the same base. Readers do not wait for the sort. */
   void writeTo(RunWriter run) {
-    long[] entries;
-    synchronized (this) {
-      entries = new long[size];
-      int count = 0;
-      for (long entry : slots) {
-        if (entry != 0) {
-          entries[count++] = entry;
-        }
+    for (int bucket = 0; bucket < buckets.length; bucket++) {
+      long[] entries;
+      synchronized (this) {
+        entries = Arrays.copyOf(buckets[bucket], sizes[bucket]);
       }
-    }
-    Arrays.sort(entries);
-    for (long entry : entries) {
-      run.add(entry);
+      Arrays.sort(entries);
+      for (long entry : entries) {
+        run.add(entry);
+      }
     }
   }
 }

@@ -95,26 +95,29 @@ public final class Overlay implements AutoCloseable {
     return getUntracked(columnFamily, key);
   }
 
-  /** Reads without recording the key for the conflict check. Only for entries that never change. */
+  /**
+   * Reads without recording the key for the conflict check. Only for entries that never change.
+   *
+   * <p>The last result of each column family is cached, because a document is usually looked up
+   * again right before it is written.
+   */
   public byte @Nullable [] getUntracked(ColumnFamily columnFamily, byte[] key) {
     check();
-    TreeMap<byte[], Change> own = writes.get(columnFamily);
-    Change change = own == null ? null : own.get(key);
-    return change == null ? below(columnFamily, key) : change.value();
-  }
-
-  /**
-   * Reads below the writes in memory. Caches the last result of each column family, because a
-   * document is usually looked up again right before it is written.
-   */
-  private byte @Nullable [] below(ColumnFamily columnFamily, byte[] key) {
     Read last = lastReads.get(columnFamily);
     if (last == null || !Arrays.equals(key, last.key)) {
-      Change change = spilled == null ? null : spilled.get(columnFamily, key);
-      last = new Read(key, change == null ? stored(columnFamily, key) : change.value());
+      last = new Read(key, find(columnFamily, key));
       lastReads.put(columnFamily, last);
     }
     return last.value;
+  }
+
+  private byte @Nullable [] find(ColumnFamily columnFamily, byte[] key) {
+    TreeMap<byte[], Change> own = writes.get(columnFamily);
+    Change change = own == null ? null : own.get(key);
+    if (change == null && spilled != null) {
+      change = spilled.get(columnFamily, key);
+    }
+    return change == null ? stored(columnFamily, key) : change.value();
   }
 
   private byte @Nullable [] stored(ColumnFamily columnFamily, byte[] key) {
@@ -162,6 +165,7 @@ public final class Overlay implements AutoCloseable {
     TreeMap<byte[], Change> own =
         writes.computeIfAbsent(columnFamily, any -> new TreeMap<>(Arrays::compareUnsigned));
     Change before = own.put(key, new Change(value));
+    lastReads.remove(columnFamily);
     if (isUndoKept) {
       undo.add(() -> restore(own, key, before, size));
     }
@@ -170,6 +174,7 @@ public final class Overlay implements AutoCloseable {
   private void restore(
       TreeMap<byte[], Change> own, byte[] key, @Nullable Change before, long size) {
     bytes -= size;
+    lastReads.clear();
     if (before == null) {
       own.remove(key);
     } else {

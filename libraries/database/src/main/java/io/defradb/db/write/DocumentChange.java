@@ -97,12 +97,16 @@ final class DocumentChange {
     this.documentKey = encryption.isWholeDocument() ? tools.keys().create(docId, null) : null;
   }
 
-  /** Begins the next commit of a new document, after {@link #commit}. */
-  DocumentChange next() {
+  /** Announces that {@link #next} will follow the commit that creates the document. */
+  void expectNext() {
     // The commit of a branchable collection is between the two.
-    if (isCreate && !collection.isBranchable()) {
+    if (!collection.isBranchable()) {
       applier.coverCreate();
     }
+  }
+
+  /** Begins the next commit of a new document, after {@link #commit}. */
+  DocumentChange next() {
     return new DocumentChange(
         tools, target, collection, docId, false, isPlain, EncryptionChoice.NONE, applier);
   }

@@ -269,6 +269,9 @@ public final class StoreWriter implements DocumentWriter {
     atomically(
         () -> {
           var change = new DocumentChange(tools, target, collection, docId, key, null, encryption);
+          if (planned.size() > 1) {
+            change.expectNext();
+          }
           for (int i = 0; i < planned.size(); i++) {
             change = i == 0 ? change : change.next();
             change.commit(
