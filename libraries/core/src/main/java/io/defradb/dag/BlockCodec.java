@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockCodec {
   private static final int BLOCK_BYTES = 320;
+  private static final byte MAP_OF_ONE = (byte) 0xa1;
 
   /** Maximum size of a key in a block and the link after it. */
   private static final int LINK_BYTES = 64;
@@ -186,6 +187,11 @@ public final class BlockCodec {
    */
   public static boolean isCommit(byte[] block) {
     return block.length > 2 && block[1] == 0x65 && block[2] == 'd';
+  }
+
+  /** Returns the signature of a valid commit. A block with only a delta is not parsed. */
+  public static @Nullable Cid signature(byte[] commit) {
+    return commit[0] == MAP_OF_ONE ? null : read(commit).signature();
   }
 
   /** Returns the CID of an encoded block. */

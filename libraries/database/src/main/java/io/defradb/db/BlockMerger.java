@@ -26,6 +26,9 @@ public interface BlockMerger {
    */
   ForgottenCommits select(String collectionId, DocId docId);
 
+  /** Prepares to merge many documents of a collection. The results stay the same. */
+  default void prepare(String collectionId) {}
+
   /** Returns whether the block, and therefore everything below it, has been applied. */
   boolean isApplied(Cid cid);
 

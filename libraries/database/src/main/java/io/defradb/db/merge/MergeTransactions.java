@@ -27,6 +27,9 @@ import java.util.function.Function;
 final class MergeTransactions {
   private static final int COMMITS_PER_TRANSACTION = 500;
 
+  /** Fewer requests do not pay for the scans that replace their look-ups. */
+  private static final int PREPARED_FROM = 32;
+
   private final Database database;
   private final PeerAdmissions admissions;
   private final PendingCommits pending;
@@ -68,6 +71,12 @@ final class MergeTransactions {
         Transaction transaction = database.begin(new Origin.Remote(peerId))) {
       // A rejected commit is submitted again, and counted then.
       PeerAdmissions.Session session = admissions.begin(transaction, peerId, new Rejections());
+      if (requests.size() >= PREPARED_FROM) {
+        String id = requests.get(0).collectionId();
+        transaction
+            .merger()
+            .prepare(MergeQueue.collection(transaction.catalog(), id).collectionId());
+      }
       for (MergeRequest request : requests) {
         MergeOutcome outcome =
             merge(transaction, session, request, request.cid(), rights.apply(request));

@@ -22,6 +22,7 @@ import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +66,16 @@ public final class StoreMerger implements BlockMerger {
   @Override
   public ForgottenCommits select(String collectionId, DocId docId) {
     return source.pruned().select(collectionId, docId);
+  }
+
+  /** Usually no commit waits, and no document was removed, which saves a dozen look-ups each. */
+  @Override
+  public void prepare(String collectionId) {
+    byte[] waiting = {(byte) LocalState.Space.MERGE_WANT.number()};
+    target.overlay().expectEmpty(ColumnFamilies.PENDING, KeyRange.ALL);
+    target.overlay().expectEmpty(ColumnFamilies.LOCAL, KeyRange.prefix(waiting));
+    target.markers().prepare(collectionId);
+    target.markers().prepareCreation(collectionId);
   }
 
   @Override

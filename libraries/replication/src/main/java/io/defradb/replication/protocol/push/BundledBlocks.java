@@ -74,7 +74,7 @@ public final class BundledBlocks {
     for (DagLink link : commit.links()) {
       Bytes part = add(link.cid());
       if (part != null) {
-        add(BlockCodec.read(part.unsafeArray()).signature());
+        add(BlockCodec.signature(part.unsafeArray()));
       }
     }
   }
