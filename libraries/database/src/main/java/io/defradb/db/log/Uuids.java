@@ -14,6 +14,10 @@ public final class Uuids {
   public static final String PREFIX = "bae-";
 
   private static final int TEXT_CHARS = 40;
+  private static final int[] DASHES = {12, 17, 22, 27};
+
+  /** The positions of the two digits of each byte. */
+  private static final int[] PAIRS = {4, 6, 8, 10, 13, 15, 18, 20, 23, 25, 28, 30, 32, 34, 36, 38};
 
   /** The values of lower-case hexadecimal digits. Comparisons of random digits are much slower. */
   private static final int[] DIGITS = new int[128];
@@ -31,24 +35,20 @@ public final class Uuids {
       return null;
     }
     byte[] uuid = new byte[BYTES];
-    int at = 0;
-    for (int i = PREFIX.length(); i < TEXT_CHARS; i++) {
-      boolean isDash = i == 12 || i == 17 || i == 22 || i == 27;
-      char c = text.charAt(i);
-      if (isDash) {
-        if (c != '-') {
-          return null;
-        }
-        continue;
-      }
-      int digit = c < DIGITS.length ? DIGITS[c] : -1;
-      if (digit < 0) {
-        return null;
-      }
-      uuid[at >> 1] = (byte) (uuid[at >> 1] << 4 | digit);
-      at++;
+    int invalid = 0;
+    for (int i = 0; i < BYTES; i++) {
+      int value = digit(text.charAt(PAIRS[i])) << 4 | digit(text.charAt(PAIRS[i] + 1));
+      invalid |= value;
+      uuid[i] = (byte) value;
     }
-    return uuid;
+    for (int dash : DASHES) {
+      invalid |= text.charAt(dash) == '-' ? 0 : -1;
+    }
+    return invalid < 0 ? null : uuid;
+  }
+
+  private static int digit(char c) {
+    return c < DIGITS.length ? DIGITS[c] : -1;
   }
 
   public static DocId docId(byte[] bytes, int offset) {
