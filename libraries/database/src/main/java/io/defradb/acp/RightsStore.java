@@ -149,6 +149,12 @@ public final class RightsStore {
     return states;
   }
 
+  /** Returns whether any relationship to a document was ever revoked. */
+  public boolean hasRevocations(CollectionVersion collection, DocId docId) {
+    return relationships(collection, docId).values().stream()
+        .anyMatch(state -> !state.revocations().isEmpty());
+  }
+
   /** Returns when this node has stored each current relationship to a document. */
   public Map<Key, Instant> grantTimes(CollectionVersion collection, DocId docId) {
     Document document = document(collection, docId);
@@ -213,7 +219,16 @@ public final class RightsStore {
     return count.sum();
   }
 
-  /** Removes the owner and the grants of a document whose creation is undone. */
+  /** Counts the documents of a collection's resource that have an owner, by a scan. */
+  public long countOwned(CollectionVersion collection) {
+    Document any = document(collection, ANY);
+    var count = new LongAdder();
+    store.forEach(
+        KEYS.owners(any.policy.number(), any.resource), (key, value) -> count.increment());
+    return count.sum();
+  }
+
+  /** Removes the owner and the grants of a document that this node does not store. */
   public void unregister(CollectionVersion collection, DocId docId) {
     Document document = document(collection, docId);
     store.delete(document.owner());

@@ -29,9 +29,7 @@ public record UnloggedRights(Transaction transaction) {
 
   /** Lists a document if any relationship to it was ever revoked. */
   public void addIfRevoked(CollectionVersion collection, DocId docId, Instant now) {
-    if (isReplicated(collection)
-        && transaction.rights().relationships(collection, docId).values().stream()
-            .anyMatch(state -> !state.revocations().isEmpty())) {
+    if (isReplicated(collection) && transaction.rights().hasRevocations(collection, docId)) {
       add(collection, docId, now);
     }
   }
@@ -42,8 +40,8 @@ public record UnloggedRights(Transaction transaction) {
       return;
     }
     LocalState local = transaction.local();
-    String name = collection.collectionId() + '\0' + docId.text();
-    byte[] index = Bytes.utf8("U" + name).toArray();
+    String name = name(collection, docId);
+    byte[] index = indexKey(name);
     byte[] earlier = local.get(Space.RIGHTS, index);
     if (earlier != null) {
       local.delete(Space.RIGHTS, earlier);
@@ -52,6 +50,10 @@ public record UnloggedRights(Transaction transaction) {
     local.put(Space.RIGHTS, key(stamp), Bytes.utf8(name).toArray());
     local.put(Space.RIGHTS, index, key(stamp));
     local.put(Space.RIGHTS, LAST, ByteBuffer.allocate(Long.BYTES).putLong(stamp).array());
+  }
+
+  public boolean isListed(CollectionVersion collection, DocId docId) {
+    return transaction.local().get(Space.RIGHTS, indexKey(name(collection, docId))) != null;
   }
 
   /** Returns the stamp of the last change; 0 if there was none. */
@@ -76,6 +78,14 @@ public record UnloggedRights(Transaction transaction) {
     return collection.policy() != null
         && !transaction.access().isExternal()
         && transaction.rights().isShared();
+  }
+
+  private static String name(CollectionVersion collection, DocId docId) {
+    return collection.collectionId() + '\0' + docId.text();
+  }
+
+  private static byte[] indexKey(String name) {
+    return Bytes.utf8("U" + name).toArray();
   }
 
   private static byte[] key(long stamp) {

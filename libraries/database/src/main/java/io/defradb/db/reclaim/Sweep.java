@@ -16,16 +16,12 @@ import io.defradb.db.marker.Eviction;
 import io.defradb.db.marker.MarkerIndex;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PendingCommitStore;
-import io.defradb.db.removal.Removal;
 import io.defradb.db.removal.SweptDocument;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
-import io.defradb.storage.ColumnFamily;
-import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
-import io.defradb.storage.Snapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,8 +30,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +38,8 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class Sweep {
-  private static final int PAGE = 2_048;
-
   private final StoreDatabase database;
-  private final KeyValueStore store;
+  private final PagedRemoval pages;
   private final List<SweptDocument> documents;
   private final Map<DocId, Set<String>> collectionIds = new HashMap<>();
   private final Runnable check;
@@ -55,7 +47,7 @@ final class Sweep {
   Sweep(
       StoreDatabase database, KeyValueStore store, List<SweptDocument> documents, Runnable check) {
     this.database = database;
-    this.store = store;
+    this.pages = new PagedRemoval(database, store, check);
     this.documents = documents;
     this.check = check;
     documents.forEach(
@@ -81,12 +73,12 @@ final class Sweep {
         } else {
           kept++;
         }
-        if (page.size() == PAGE) {
-          drain(page, (removal, each) -> removal.log().purge(each));
+        if (page.size() == PagedRemoval.PAGE) {
+          pages.drain(page, (removal, each) -> removal.log().purge(each));
         }
       }
     }
-    drain(page, (removal, each) -> removal.log().purge(each));
+    pages.drain(page, (removal, each) -> removal.log().purge(each));
     return kept;
   }
 
@@ -131,10 +123,10 @@ final class Sweep {
             clearing(transaction, document).map(DocumentMarkers::fingerprints).orElse(null);
       }
       if (fingerprints != null) {
-        delete(ColumnFamilies.INDEX, fingerprints, entry -> true);
+        pages.delete(ColumnFamilies.INDEX, fingerprints, entry -> true);
       }
     }
-    drain(
+    pages.drain(
         evicted,
         (removal, document) -> {
           document.remove(removal.transaction().local());
@@ -182,13 +174,13 @@ final class Sweep {
                     .filter(docId -> transaction.commits().collectionOf(docId).isEmpty())
                     .forEach(erased::add);
                 if (catalog.byVersionId(id).isPresent() && !catalog.isRemoved(id)) {
-                  delete(
+                  pages.delete(
                       ColumnFamilies.INDEX,
                       DocumentKey.range(catalog.shortId(id)),
                       entry -> docIds.contains(DocumentKey.docId(entry.key())));
                   docIds.forEach(
                       docId ->
-                          delete(
+                          pages.delete(
                               ColumnFamilies.INDEX,
                               transaction.markers().of(id, docId).fingerprints(),
                               entry -> true));
@@ -204,12 +196,13 @@ final class Sweep {
               pending.addAll(
                   PendingCommitStore.ofKeys(transaction.local(), docId, Integer.MAX_VALUE)));
     }
-    delete(ColumnFamilies.PENDING, KeyRange.ALL, entry -> erased.contains(owner(entry.value())));
-    delete(
+    pages.delete(
+        ColumnFamilies.PENDING, KeyRange.ALL, entry -> erased.contains(owner(entry.value())));
+    pages.delete(
         ColumnFamilies.ENCRYPTION,
         KeyRange.ALL,
         entry -> erased.contains(EncryptionBlock.decode(entry.value()).docId()));
-    drain(
+    pages.drain(
         pending,
         (removal, commit) ->
             PendingCommitStore.remove(
@@ -227,42 +220,13 @@ final class Sweep {
   }
 
   void finishErasures() {
-    drain(select(true), (removal, document) -> document.remove(removal.transaction().local()));
+    pages.drain(
+        select(true), (removal, document) -> document.remove(removal.transaction().local()));
   }
 
   private List<SweptDocument> select(boolean isErased) {
     return documents.stream()
         .filter(each -> each.isErased() == isErased)
         .collect(Collectors.toCollection(ArrayList::new));
-  }
-
-  private void delete(ColumnFamily column, KeyRange range, Predicate<Cursor> isDeleted) {
-    List<byte[]> keys = new ArrayList<>();
-    try (Snapshot snapshot = store.snapshot();
-        Cursor entries = snapshot.cursor(column, range, false)) {
-      while (entries.next()) {
-        check.run();
-        if (isDeleted.test(entries) && keys.add(entries.key()) && keys.size() == PAGE) {
-          drain(keys, (removal, key) -> removal.delete(column, key));
-        }
-      }
-    }
-    drain(keys, (removal, key) -> removal.delete(column, key));
-  }
-
-  /** Applies an action to all items, in transactions of bounded size, and empties the list. */
-  private <T> void drain(List<T> items, BiConsumer<Removal, T> action) {
-    while (!items.isEmpty()) {
-      int done =
-          database.remove(
-              removal -> {
-                int count = 0;
-                for (; count < Math.min(PAGE, items.size()) && !removal.log().isFull(); count++) {
-                  action.accept(removal, items.get(count));
-                }
-                return count;
-              });
-      items.subList(0, done).clear();
-    }
   }
 }

@@ -189,6 +189,24 @@ public final class Removal {
     }
   }
 
+  /**
+   * Deletes the owners and grants of evicted documents. A document keeps them if a relationship was
+   * ever revoked, or if peers may still have to read a change of them.
+   */
+  public void deleteRights(CollectionVersion collection, Set<DocId> docIds) {
+    if (transaction.access().isExternal() || !transaction.rights().governs(collection)) {
+      return;
+    }
+    var unlogged = new UnloggedRights(transaction);
+    for (DocId docId : docIds) {
+      if (!unlogged.isListed(collection, docId)
+          && !transaction.rights().hasRevocations(collection, docId)
+          && transaction.commits().collectionOf(docId).isEmpty()) {
+        transaction.rights().unregister(collection, docId);
+      }
+    }
+  }
+
   /** Replaces the heads of a branchable collection's own commits. */
   public void resetHeads(String collectionId, HeadSet heads) {
     byte[] key = CatalogStore.collectionHeadsKey(collectionId);

@@ -12,14 +12,13 @@ import io.defradb.db.marker.StoredMarker;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.reclaim.PagedRemoval;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
@@ -37,8 +36,6 @@ record FingerprintExpiry(RetentionContext context, CollectionVersion collection)
 
   /** The fingerprints take at most this share of a size limit. */
   private static final double SIZE_SHARE = 0.1;
-
-  private static final int PAGE = 10_000;
 
   /**
    * Deletes the lower half of each document's fingerprints while there are too many, and returns
@@ -105,18 +102,9 @@ record FingerprintExpiry(RetentionContext context, CollectionVersion collection)
     if (range == null) {
       return;
     }
-    List<byte[]> page = new ArrayList<>();
-    try (Snapshot snapshot = context.store().snapshot();
-        Cursor entries = snapshot.cursor(ColumnFamilies.INDEX, range, false)) {
-      while (entries.next()) {
-        if (new ByteSource(entries.value()).varint() <= heightMax
-            && page.add(entries.key())
-            && page.size() == PAGE) {
-          delete(page);
-        }
-      }
-    }
-    delete(page);
+    new PagedRemoval(context.database(), context.store(), context.check())
+        .delete(
+            ColumnFamilies.INDEX, range, it -> new ByteSource(it.value()).varint() <= heightMax);
   }
 
   /** Returns the keys of the document's fingerprints; empty if a sweep is going to delete them. */
@@ -142,16 +130,5 @@ record FingerprintExpiry(RetentionContext context, CollectionVersion collection)
     }
     markers.put(cut.withoutFingerprints(heights, tip.seq()));
     return Optional.of(markers.fingerprints());
-  }
-
-  private void delete(List<byte[]> page) {
-    context
-        .database()
-        .remove(
-            removal -> {
-              page.forEach(key -> removal.delete(ColumnFamilies.INDEX, key));
-              return true;
-            });
-    page.clear();
   }
 }

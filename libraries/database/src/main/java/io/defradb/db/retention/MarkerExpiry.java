@@ -112,15 +112,19 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
           delete(
               shortId,
               canExpire.and(marker -> marker.seq() <= newestExpired),
-              (removal, page, epochSecond) -> noteExpiry(kind, removal, page, epochSecond));
+              (removal, page, epochSecond) -> noteExpiry(kind, policy, removal, page, epochSecond));
     }
     setCount(kind, kept);
     return deleted;
   }
 
   /** A document's key must outlast its marker, because a keeper may not send the key back. */
-  private void noteExpiry(Kind kind, Removal removal, Set<DocId> page, long epochSecond) {
+  private void noteExpiry(
+      Kind kind, RetentionPolicy policy, Removal removal, Set<DocId> page, long epochSecond) {
     removal.deleteKeys(page);
+    if (context.peers().keepRights(policy)) {
+      removal.deleteRights(collection, page);
+    }
     if (kind == Kind.LASTING) {
       raise(removal, Figure.LASTING_EXPIRED_UNTIL, epochSecond);
     }

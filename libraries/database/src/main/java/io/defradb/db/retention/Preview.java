@@ -15,7 +15,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Applies the rules of a policy without removing anything. It waits for the keepers. Use an
@@ -24,11 +26,15 @@ import java.util.TreeMap;
 final class Preview {
   private static final Duration TIME_MAX = Duration.ofSeconds(10);
 
+  /** The estimated bytes of the record of an owner. */
+  private static final int OWNER_BYTES = 150;
+
   private final RetentionContext context;
   private final Transaction transaction;
   private final CollectionVersion collection;
   private final RetentionPolicy policy;
   private final Map<String, Amount> waiting = new TreeMap<>();
+  private final Set<String> uncutCounters = new TreeSet<>();
   private final List<String> problems = new ArrayList<>();
 
   /** The entries that an earlier rule has selected. */
@@ -83,7 +89,20 @@ final class Preview {
         problems.add(
             "markers that cannot expire take more than half of the size limit: raise the limit, or choose write-once if no evicted document or key is written again");
       }
+      noteRights(usage.documents());
       return CollectionSizes.withReserve(usage.totalBytes());
+    }
+  }
+
+  private void noteRights(long documents) {
+    if (!transaction.access().isExternal() && transaction.rights().governs(collection)) {
+      long bytes = (transaction.rights().countOwned(collection) - documents) * OWNER_BYTES;
+      if (bytes > policy.maxBytes()) {
+        problems.add(
+            "the owners of removed documents take about "
+                + bytes
+                + " bytes beside the size limit, and keep growing: only a device of a fleet can forget them");
+      }
     }
   }
 
@@ -114,6 +133,12 @@ final class Preview {
     } catch (DefraException failure) { // such as a filter whose field was removed
       problems.add(failure.getMessage());
     }
+    for (String name : uncutCounters) {
+      problems.add(
+          "the commits of the Float counter "
+              + name
+              + " cannot be cut, so their documents keep growing: count in an Int counter");
+    }
   }
 
   private void count(Rule rule, long excess) {
@@ -130,6 +155,7 @@ final class Preview {
                   counted.contains(candidate.seqs.get(0)) || counted.contains(candidate.tip.seq()));
       new Approval(context, transaction, selection).ask(true).toCompletableFuture().join();
       selection.candidates.values().forEach(this::add);
+      uncutCounters.addAll(selection.uncutCounters);
       if (selection.isAtEnd) {
         return;
       }

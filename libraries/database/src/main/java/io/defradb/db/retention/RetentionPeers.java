@@ -53,6 +53,14 @@ public interface RetentionPeers {
     return false;
   }
 
+  /**
+   * Returns whether the keepers of a policy decide about the rights of documents, and this node
+   * closes a document that returns without them.
+   */
+  default boolean keepRights(RetentionPolicy policy) {
+    return false;
+  }
+
   /** Returns what the replicators have not delivered of a collection. */
   default List<Hold> holds(Transaction transaction, CollectionVersion collection) {
     return transaction.local().list(Space.REPLICATOR, new byte[] {'r'}, 1).isEmpty()

@@ -19,10 +19,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the next part of the log, and selects the candidates of one rule. Not thread-safe. */
@@ -57,6 +59,9 @@ final class Selection {
 
   /** Entries without blocks whose documents are gone. */
   final List<Long> leftovers = new ArrayList<>();
+
+  /** The Float counters whose commits the rule would cut if it could. */
+  final Set<String> uncutCounters = new HashSet<>();
 
   /** The last entry that was examined. */
   long end;
@@ -166,7 +171,11 @@ final class Selection {
     } else if (cuts() && isRemovable(entry)) {
       int kept =
           rule == Rule.HISTORY || policy.keepCommits() > 0 ? policy.keepCommits() : KEPT_COMMITS;
-      if (entry.seq() == tip.seq() || entry.height() > tip.height() - kept) {
+      boolean isRecent = entry.seq() == tip.seq() || entry.height() > tip.height() - kept;
+      List<String> counters = floatCounters(entry);
+      if (!counters.isEmpty()) {
+        uncutCounters.addAll(isRecent ? List.of() : counters);
+      } else if (isRecent) {
         defer(entry.seq());
       } else {
         add(entry, docId, tip, true, Footprint.of(record, null).total());
@@ -184,9 +193,13 @@ final class Selection {
   private boolean isRemovable(LogEntry entry) {
     return entry.height() > FIRST_HEIGHTS
         && entry.op() != LogEntry.Op.DELETE
-        && entry.fields().stream()
-            .noneMatch(
-                name -> collection.field(name).map(StoredFields::isFloatCounter).orElse(true));
+        && entry.fields().stream().allMatch(name -> collection.field(name).isPresent());
+  }
+
+  private List<String> floatCounters(LogEntry entry) {
+    return entry.fields().stream()
+        .filter(name -> collection.field(name).filter(StoredFields::isFloatCounter).isPresent())
+        .toList();
   }
 
   private void examineDocument(LogEntry entry, DocId docId, Tip tip, long size) {

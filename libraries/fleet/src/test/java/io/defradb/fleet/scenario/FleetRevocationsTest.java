@@ -182,6 +182,39 @@ class FleetRevocationsTest {
   }
 
   @Test
+  void givenExpiredMarkers_thenADeviceKeepsOnlyTheRightsWithRevocations() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML
+                + "  - {collection: Employee, direction: up}\nretention:\n"
+                + "  - {collection: Employee, evictAfter: 5s, maxSize: 1MB, writeOnce: true}\n",
+            true);
+    bob = fleet.node("bob");
+    SimulatedMember device = fleet.join("device", "device", Map.of());
+    DocId ann = create(device, "Ann", "diligent");
+    DocId joe = create(device, "Joe", "new");
+    grant(device, ann, "colleague", bob);
+    grant(device, joe, "colleague", bob);
+    revoke(device, joe, "colleague", bob);
+
+    for (int round = 0; round < 8; round++) {
+      for (int i = 0; i < 100; i++) {
+        create(device, round + "/" + i, "");
+      }
+      fleet.await("the device has evicted them", () -> shown(device, "name").isEmpty());
+    }
+    fleet.await("the device has forgotten an owner", () -> !knowsOwner(device, ann));
+
+    assertThat(knowsOwner(device, joe)).isTrue();
+    assertThat(bobReads(fleet.hub, ann)).isTrue();
+    var unused = device.replication().sync("Employee", List.of(ann.text()), null);
+    fleet.await("the document has returned", () -> shown(device, "name").contains("Ann"));
+    assertThat(bobReads(device, ann)).isTrue();
+    assertThat(review(device, new Principal(fleet.node("eve").did()), ann)).isEmpty();
+  }
+
+  @Test
   void givenAMemberThatEndsItsDialOfARevokedDevice_thenTheDeviceReportsNoMissingCertificate() {
     var plants = new SimulatedFleet(1, SiteReadings.YAML);
     SimulatedMember revoked = plants.join("revoked", "", SiteReadings.NORTH);

@@ -100,7 +100,7 @@ final class PushingServices implements AutoCloseable {
             lostWrites,
             List.of(),
             workers);
-    truncated = new TruncatedHistories(host, commitReturn, context.scheduler());
+    truncated = new TruncatedHistories(host, commitReturn, receiving.warnings, context.scheduler());
     recovery =
         new CommitRecovery(
             database,
@@ -143,6 +143,7 @@ final class PushingServices implements AutoCloseable {
             replicators,
             audit,
             new AbsentReaders(host, transport.views),
+            () -> transport.views.rules().members(),
             recovery::isRecovering,
             truncated::hold));
     erasure =

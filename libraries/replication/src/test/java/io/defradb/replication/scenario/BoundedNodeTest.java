@@ -7,6 +7,7 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
+import io.defradb.replication.Warning;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.storage.Cursor;
@@ -14,6 +15,7 @@ import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +98,41 @@ class BoundedNodeTest extends RetentionNodes {
     assertThat(readings(hub)).hasSize(3_500);
     assertThat(keys(hub)).isEqualTo(3_500);
     assertThat(keys(edge)).isBetween(readings(edge).size(), readings(edge).size() + 700);
+  }
+
+  @Test
+  void givenALongHistoryOfAFloatCounter_thenTheStatusNamesTheCounter() {
+    DocId docId = create(edge, "meter");
+    edge.retention().set(READING, keepHistory(5));
+    increment(edge, docId, 20);
+    run(10);
+    assertThat(problems()).isEmpty();
+
+    for (int i = 0; i < 20; i++) {
+      edge.replica().update(READING, docId, "{\"load\":0.5}");
+    }
+    run(10);
+
+    assertThat(problems()).singleElement().asString().contains("Float counter load cannot be cut");
+  }
+
+  @Test
+  void givenAGoNodeAsTarget_whenKeysAreCreatedAfterMarkersHaveExpired_thenTheStatusWarns() {
+    push(edge, node("go", false));
+    fillWithKeys(0, 10);
+    assertThat(edge.replication().warnings()).isEmpty();
+
+    fillWithKeys(10, 55);
+
+    assertThat(edge.replication().warnings()).extracting(Warning::cause).contains("key_unchecked");
+  }
+
+  private List<String> problems() {
+    var status = CompletableFuture.supplyAsync(() -> edge.retention().status(READING));
+    while (!status.isDone()) {
+      run(1);
+    }
+    return status.join().orElseThrow().problems();
   }
 
   private static int keys(SimulatedNode node) {

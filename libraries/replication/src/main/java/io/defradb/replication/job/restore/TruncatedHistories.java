@@ -23,6 +23,8 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.replication.gate.problem.Cure;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.gate.reader.WrittenDocuments;
 import io.defradb.replication.job.replicator.PushProgress;
@@ -68,6 +70,7 @@ public final class TruncatedHistories {
 
   private final Host host;
   private final CommitReturn commitReturn;
+  private final Warnings warnings;
   private final Database database;
   private final Executor workers;
   private final Task task;
@@ -75,7 +78,9 @@ public final class TruncatedHistories {
   /** The listed lost writes that need no further request. */
   private final Set<Problem> examined = ConcurrentHashMap.newKeySet();
 
-  public TruncatedHistories(Host host, CommitReturn commitReturn, Scheduler scheduler) {
+  public TruncatedHistories(
+      Host host, CommitReturn commitReturn, Warnings warnings, Scheduler scheduler) {
+    this.warnings = warnings;
     this.host = host;
     this.commitReturn = commitReturn;
     this.database = commitReturn.database();
@@ -127,9 +132,25 @@ public final class TruncatedHistories {
   /** Returns whether a peer has a collection from this node, and can list what it has. */
   private boolean canList(PeerId peer, CollectionVersion collection) {
     return host.peers().protocols(peer).contains(ExchangeProtocol.CHECK_ID)
-        && database
-            .read(it -> new PushProgress(it, peer).deliveredSeq(collection.collectionId()))
-            .isPresent();
+        && isPushed(peer, collection);
+  }
+
+  private boolean isPushed(PeerId peer, CollectionVersion collection) {
+    return database
+        .read(it -> new PushProgress(it, peer).deliveredSeq(collection.collectionId()))
+        .isPresent();
+  }
+
+  private void warnUnasked(PeerId peer, CollectionVersion collection, DocId docId) {
+    warnings.add(
+        "key_unchecked",
+        collection.name(),
+        docId.text(),
+        "This node no longer knows which keys it has written, and the peer "
+            + peer
+            + " is too old to be asked. If the key was written before, its older values can win there. Upgrade the peer, or choose write-once",
+        Warnings.Lifetime.PASSING,
+        Cure.NONE);
   }
 
   private static boolean isTruncated(Transaction transaction, CollectionVersion collection) {
@@ -196,6 +217,8 @@ public final class TruncatedHistories {
           all =
               all.thenComposeAsync(
                   done -> fetchEach(peer, next.getKey(), next.getValue()), workers);
+        } else if (isPushed(peer, next.getKey())) {
+          next.getValue().forEach(docId -> warnUnasked(peer, next.getKey(), docId));
         }
       }
     }

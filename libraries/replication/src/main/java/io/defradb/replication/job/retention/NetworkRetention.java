@@ -13,6 +13,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.Members;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.protocol.keeper.KeeperClient;
@@ -29,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Gives retention the responses of keepers, and the progress of replicators. Thread-safe.
@@ -42,6 +44,7 @@ public record NetworkRetention(
     Replicators replicators,
     KeeperAudit keeperAudit,
     AbsentReaders absentReaders,
+    Supplier<Members> members,
     Predicate<PeerId> isRecovering,
     BiFunction<Transaction, CollectionVersion, Optional<Hold>> recreatedKeys)
     implements RetentionPeers {
@@ -90,6 +93,14 @@ public record NetworkRetention(
     } catch (DefraException malformed) { // the status reports it
       return false;
     }
+  }
+
+  @Override
+  public boolean keepRights(RetentionPolicy policy) {
+    Members fleet = members.get();
+    return !fleet.isHub(host.id())
+        && !policy.keepers().isEmpty()
+        && policy.keepers().stream().allMatch(it -> fleet.isHub(KeeperClient.parse(it).id()));
   }
 
   @Override
