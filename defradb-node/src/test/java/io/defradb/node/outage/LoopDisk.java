@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** An ext4 file system in an image file, which can lose everything that it has not synced. */
-final class LoopDisk implements AutoCloseable {
+public final class LoopDisk implements AutoCloseable {
   private static final long BYTES = 1L << 30;
 
   private final Path image;
   private final Path mount;
 
   /** Creates and mounts the disk. It aborts the test if the machine does not allow that. */
-  LoopDisk(Path folder) throws IOException, InterruptedException {
+  public LoopDisk(Path folder) throws IOException, InterruptedException {
     assumeTrue(Files.isWritable(Path.of("/dev/loop-control")), "no right to use loop devices");
     this.mount = Files.createDirectories(folder.resolve("mount"));
     this.image = folder.resolve("image");
@@ -31,7 +31,7 @@ final class LoopDisk implements AutoCloseable {
     mount();
   }
 
-  Path folder() {
+  public Path folder() {
     return mount;
   }
 
@@ -45,13 +45,13 @@ final class LoopDisk implements AutoCloseable {
    *
    * @param written files whose content reaches the disk, as by the system's own writeback
    */
-  Instant cutPower(long pid, List<Path> written) throws IOException, InterruptedException {
+  public Instant cutPower(long pid, List<Path> written) throws IOException, InterruptedException {
     var arguments = new ArrayList<>(List.of(mount.toString(), Long.toString(pid)));
     written.forEach(file -> arguments.add(file.toString()));
     return Instant.ofEpochMilli(Long.parseLong(Programs.python("cut_power.py", arguments)));
   }
 
-  void restorePower() throws IOException, InterruptedException {
+  public void restorePower() throws IOException, InterruptedException {
     close();
     mount();
   }

@@ -10,9 +10,11 @@ import io.defradb.node.NodeConfig;
 import io.defradb.node.reference.MixedFleet.Peer;
 import io.defradb.node.testing.StaffNode;
 import io.defradb.node.testing.TestNodes;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -98,6 +100,31 @@ class ReferenceReplicationTest {
       reference.update(other, "{n:" + (100 + i) + ",name:\"reference\"}");
     }
     awaitEqual(ours, reference);
+  }
+
+  @Test
+  void givenBlocksThatAreRebuiltAfterARestart_whenTheReferenceFetchesThem_thenItVerifiesThem()
+      throws Exception {
+    Peer reference = fleet.reference();
+    Peer ours = fleet.startNode();
+    String docId = ours.create(users(50, "u"));
+    ours.update(docId, "{n:1,points:2}");
+    ours.update(docId, "{name:\"ü\",points:-1}");
+    ours.delete(ours.create("{name:\"deleted\"}"));
+    ours.stop(); // no block stays in a cache
+    ours.start();
+
+    ours.replicateTo(reference);
+    awaitEqual(ours, reference);
+
+    JsonNode commits = reference.graphql("{commits(fieldName:\"_C\"){cid signature{identity}}}");
+    assertThat(commits.get("commits")).hasSize(54);
+    for (JsonNode commit : commits.get("commits")) {
+      byte[] key = Base64.getDecoder().decode(commit.at("/signature/identity").asText());
+      String query = "?type=secp256k1&public-key=" + new String(key, StandardCharsets.US_ASCII);
+      String path = "/block/verify-signature" + query + "&cid=" + commit.get("cid").asText();
+      reference.send("GET", path, "");
+    }
   }
 
   @Test

@@ -88,9 +88,13 @@ final class NodeProcess implements AutoCloseable {
   }
 
   /** Starts this build on the folder of the stopped node. */
-  void startUpgraded() throws IOException {
+  void startUpgraded(String... flags) throws IOException {
     program = NodeProgram.CURRENT;
-    start();
+    start(flags);
+  }
+
+  long pid() {
+    return process.pid();
   }
 
   NodeProgram program() {

@@ -6,34 +6,58 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.file.FileTrees;
+import io.defradb.node.outage.LoopDisk;
 import io.defradb.node.testing.Findings;
 import io.defradb.node.testing.StoredDigests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The encrypted store of a release is converted while its node is written to and killed. */
+/**
+ * The encrypted store of a release is converted while its node is written to and interrupted. When
+ * a conversion ends before enough interruptions, another one begins with a copy of the old store.
+ */
 @Tag("slow")
 @Tag("long")
 class StoreConversionTest {
-  private static final int DOCUMENTS = 10_000;
+  private static final int DOCUMENTS = 4_000;
   private static final int BATCH = 1_000;
-  private static final int KILLS = 20;
+  private static final int INTERRUPTIONS = 20;
+
+  /** An interruption follows after up to this number of writes. */
+  private static final int WRITES_MAX = 24;
+
   private static final String BEGUN = "Converting the index of blocks";
   private static final String ENDED = "no longer have the former index";
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
+
+  private final Random random = new Random(1);
+  private Path root;
+  private JsonNode sample;
+  private long count;
+
+  /** Ends a node abruptly. */
+  private interface Interruption {
+    void apply(NodeProcess node) throws Exception;
+  }
 
   static List<NodeProgram> releases() {
     return List.of(RELEASE_2F4F5245, NodeProgram.RELEASE_1EB69326);
@@ -42,9 +66,60 @@ class StoreConversionTest {
   @ParameterizedTest
   @MethodSource("releases")
   void givenKillsDuringTheConversion_thenNothingIsLostAndNoFileHasADigest(NodeProgram release)
-      throws Exception {
-    Path root = folder.resolve("node");
-    try (var node = new NodeProcess(release, root)) {
+      throws Throwable {
+    root = folder.resolve("node");
+    convert(release, () -> {}, NodeProcess::close);
+  }
+
+  @Test
+  void givenPowerCutsDuringTheConversion_thenNothingIsLostAndNoFileHasADigest() throws Throwable {
+    try (var disk = new LoopDisk(folder)) {
+      root = disk.folder().resolve("node");
+      convert(
+          NodeProgram.RELEASE_1EB69326,
+          disk::restorePower,
+          node -> {
+            disk.cutPower(node.pid(), List.of());
+            node.close();
+            disk.restorePower();
+          });
+    }
+  }
+
+  private void convert(NodeProgram release, Executable flush, Interruption interruption)
+      throws Throwable {
+    Path old = folder.resolve("old");
+    fill(release, old);
+    var digests = new StoredDigests(sample);
+    assertThat(digests.foundIn(old)).hasSizeGreaterThan(1_000);
+
+    int interruptions = 0;
+    int conversions = 0;
+    for (; interruptions < INTERRUPTIONS; conversions++) {
+      assertThat(conversions).as("conversions that were too quick").isLessThan(2 * INTERRUPTIONS);
+      FileTrees.delete(root);
+      try (Stream<Path> files = Files.walk(old)) {
+        for (Path file : files.toList()) {
+          Files.copy(file, root.resolve(old.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+      }
+      flush.execute();
+      count = DOCUMENTS;
+      try (var node = new NodeProcess(release, root)) {
+        while (startConverting(node) && write(node, interruptions < INTERRUPTIONS)) {
+          interruption.apply(node);
+          interruptions++;
+        }
+        check(node);
+        node.stop();
+      }
+      assertThat(digests.foundIn(root)).isEmpty();
+    }
+    System.out.printf("%d interruptions in %d conversions%n", interruptions, conversions);
+  }
+
+  private void fill(NodeProgram release, Path old) throws Exception {
+    try (var node = new NodeProcess(release, old)) {
       node.start("--no-signing");
       node.addSchema("type Reading {n: Int a: Int b: Int c: Int d: Int}");
       for (int from = 0; from < DOCUMENTS; from += BATCH) {
@@ -54,48 +129,55 @@ class StoreConversionTest {
                 .collect(Collectors.joining(",", "[", "]"));
         node.send("POST", "/collections/Reading", documents);
       }
-      String sample = "{Reading(limit:200){n _version{cid links{cid}}}}";
-      JsonNode before = node.graphql(sample);
-      var digests = new StoredDigests(before);
+      sample = node.graphql("{Reading(limit:200){n _version{cid links{cid}}}}");
       node.stop();
-      assertThat(digests.foundIn(root)).hasSizeGreaterThan(1_000);
-
-      var random = new Random(1);
-      int written = 0;
-      int kills = 0;
-      for (; kills < KILLS && !log().contains(ENDED); kills++) {
-        Files.delete(folder.resolve("node.log"));
-        node.startUpgraded();
-        await()
-            .atMost(Duration.ofMinutes(1))
-            .pollInterval(Duration.ofMillis(5))
-            .until(() -> log().contains(BEGUN));
-        for (int i = random.nextInt(1 + kills); i > 0; i--) {
-          node.create(NOBODY, "Reading", "n:" + (DOCUMENTS + written++));
-        }
-        node.close();
-      }
-      node.start();
-      await().atMost(Duration.ofMinutes(5)).until(() -> log().contains(ENDED));
-
-      System.out.println("Kills during the conversion: " + kills);
-      long count = DOCUMENTS + written;
-      assertThat(node.graphql("{_sum(Reading:{field:n})}").get("_sum").asLong())
-          .isEqualTo(count * (count - 1) / 2);
-      for (JsonNode document : before.get("Reading")) {
-        String cid = document.at("/_version/0/cid").asText();
-        assertThat(node.graphql("{commits(cid:'" + cid + "'){cid links{cid}}}").get("commits"))
-            .isEqualTo(document.get("_version"));
-      }
-      String host = node.host();
-      assertThat(NOBODY.sendRequest(host, host, "POST", "/api/v0/storage/verify", "").body())
-          .endsWith(Findings.NONE);
-      node.stop();
-      assertThat(digests.foundIn(root)).isEmpty();
     }
   }
 
-  private String log() throws IOException {
-    return Files.readString(folder.resolve("node.log"));
+  /** Returns false if the last run has completed the conversion just before it was interrupted. */
+  private boolean startConverting(NodeProcess node) throws IOException {
+    Files.deleteIfExists(logFile());
+    node.startUpgraded("--durability", "sync");
+    try {
+      awaitLog(BEGUN, Duration.ofSeconds(20));
+      return true;
+    } catch (ConditionTimeoutException complete) {
+      return false;
+    }
+  }
+
+  /** Writes for a random time, and returns whether to interrupt. Otherwise it awaits the end. */
+  private boolean write(NodeProcess node, boolean isInterruptionWanted) throws Exception {
+    for (int i = random.nextInt(WRITES_MAX); i > 0; i--) {
+      node.create(NOBODY, "Reading", "n:" + count++);
+    }
+    if (!isInterruptionWanted) {
+      awaitLog(ENDED, Duration.ofMinutes(5));
+    }
+    return !Files.readString(logFile()).contains(ENDED);
+  }
+
+  private void check(NodeProcess node) throws Exception {
+    assertThat(node.graphql("{_sum(Reading:{field:n})}").get("_sum").asLong())
+        .isEqualTo(count * (count - 1) / 2);
+    for (JsonNode document : sample.get("Reading")) {
+      String cid = document.at("/_version/0/cid").asText();
+      assertThat(node.graphql("{commits(cid:'" + cid + "'){cid links{cid}}}").get("commits"))
+          .isEqualTo(document.get("_version"));
+    }
+    String host = node.host();
+    assertThat(NOBODY.sendRequest(host, host, "POST", "/api/v0/storage/verify", "").body())
+        .endsWith(Findings.NONE);
+  }
+
+  private void awaitLog(String text, Duration patience) {
+    await()
+        .atMost(patience)
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> Files.readString(logFile()).contains(text));
+  }
+
+  private Path logFile() {
+    return root.resolveSibling("node.log");
   }
 }
