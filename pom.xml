@@ -120,6 +120,8 @@
     <mongo-kafka.version>2.0.1</mongo-kafka.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jmh.version>1.37</jmh.version>
+    <objectbox.version>5.1.0</objectbox.version>
+    <sqlite.version>3.54.1.0</sqlite.version>
     <jazzer.version>0.24.0</jazzer.version>
     <junit.version>6.1.3</junit.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>

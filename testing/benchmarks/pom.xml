@@ -21,6 +21,24 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
+    <!-- The databases that the embedded database is compared with. -->
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+      <version>${sqlite.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.objectbox</groupId>
+      <artifactId>objectbox-java</artifactId>
+      <version>${objectbox.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.objectbox</groupId>
+      <artifactId>objectbox-linux</artifactId>
+      <version>${objectbox.version}</version>
+      <scope>runtime</scope>
+    </dependency>
     <!-- For the connectors' benchmark, which runs on the quickstart's class path. -->
     <dependency>
       <groupId>io.defradb</groupId>
@@ -41,12 +59,19 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <compilerArgs combine.self="override"/>
+          <compilerArgs combine.self="override">
+            <arg>-Aobjectbox.modelPath=${project.build.directory}/objectbox-model.json</arg>
+          </compilerArgs>
           <annotationProcessorPaths combine.self="override">
             <path>
               <groupId>org.openjdk.jmh</groupId>
               <artifactId>jmh-generator-annprocess</artifactId>
               <version>${jmh.version}</version>
+            </path>
+            <path>
+              <groupId>io.objectbox</groupId>
+              <artifactId>objectbox-processor</artifactId>
+              <version>${objectbox.version}</version>
             </path>
           </annotationProcessorPaths>
         </configuration>

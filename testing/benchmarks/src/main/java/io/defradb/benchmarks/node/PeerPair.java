@@ -25,20 +25,21 @@ final class PeerPair implements AutoCloseable {
   static PeerPair start(Target target) throws IOException {
     target.stop();
     int port = target.settings().port() + PORTS_BEFORE + (target.isFirst() ? 0 : PORTS_BEFORE);
-    NodeProcess writer = start(target, "writer", port, "");
+    return start(
+        target.command(), target.emptyFolder("writer"), target.emptyFolder("receiver"), port);
+  }
+
+  /** Starts both nodes on four consecutive ports. */
+  static PeerPair start(String command, Path writerFolder, Path receiverFolder, int port)
+      throws IOException {
+    NodeProcess writer = NodeProcess.start(command, writerFolder, port);
     try {
-      return new PeerPair(
-          writer, start(target, "receiver", port + 2, " --peers " + address(writer)));
+      String dialing = command + " --peers " + address(writer);
+      return new PeerPair(writer, NodeProcess.start(dialing, receiverFolder, port + 2));
     } catch (IOException failure) {
       writer.stop();
       throw failure;
     }
-  }
-
-  private static NodeProcess start(Target target, String name, int port, String options)
-      throws IOException {
-    Path rootdir = target.emptyFolder(name);
-    return NodeProcess.start(target.command() + options, rootdir, port);
   }
 
   private static String address(NodeProcess node) throws IOException {
@@ -67,8 +68,12 @@ final class PeerPair implements AutoCloseable {
 
   /** Creates a collection on both nodes. */
   void define(String collection) throws IOException {
-    Target.define(writer, collection, People.sdl(collection));
-    Target.define(receiver, collection, People.sdl(collection));
+    define(collection, People.sdl(collection));
+  }
+
+  void define(String collection, String sdl) throws IOException {
+    Target.define(writer, collection, sdl);
+    Target.define(receiver, collection, sdl);
   }
 
   /** Configures the writer to replicate the collection to the receiver. */

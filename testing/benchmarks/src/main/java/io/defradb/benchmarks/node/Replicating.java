@@ -90,8 +90,7 @@ final class Replicating {
    * Waits for the documents and returns their number. Stops at the time limit, or if none has
    * arrived for a long time, because some nodes lose documents and retry after minutes.
    */
-  private static long await(NodeProcess node, String collection, long documents)
-      throws IOException {
+  static long await(NodeProcess node, String collection, long documents) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
     long before = 0;
     long changed = System.nanoTime();

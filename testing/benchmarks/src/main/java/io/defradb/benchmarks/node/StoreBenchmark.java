@@ -28,10 +28,7 @@ import picocli.CommandLine.Option;
     showDefaultValues = true,
     description = "Measures the CPU time and disk space of a document.")
 public final class StoreBenchmark implements Callable<Integer> {
-  private static final String SDL =
-      "type Person { id: String name: String age: Int score: Float sent: Int }";
   private static final Pattern CID = Pattern.compile("bafy\\w+");
-  private static final int BATCH = 500;
   private static final int TURNS = 10;
   private static final int READS = 2_000;
 
@@ -69,7 +66,7 @@ public final class StoreBenchmark implements Callable<Integer> {
       start(folder);
       for (NodeProcess node : nodes) {
         try (HttpConnection connection = node.connect()) {
-          connection.request("POST", "/schema", SDL);
+          connection.request("POST", "/schema", IngestedPeople.sdl("Person"));
         }
       }
       measure("write", documents / TURNS, this::write);
@@ -136,45 +133,15 @@ public final class StoreBenchmark implements Callable<Integer> {
   }
 
   private void write(HttpConnection node, int turn) throws IOException {
-    int end = (turn + 1) * (documents / TURNS);
-    for (int n = turn * (documents / TURNS); n < end; n += isGraphql ? 1 : BATCH) {
-      if (isGraphql) {
-        String input = "{" + key(n) + "," + values(n) + "}";
-        node.graphql(
-            "mutation{create_Person(input:" + input.replaceAll("\"(\\w+)\":", "$1:") + "){age}}");
-      } else {
-        ingest(node, n);
-      }
+    int from = turn * (documents / TURNS);
+    int end = from + documents / TURNS;
+    if (!isGraphql) {
+      IngestedPeople.ingest(node, "Person", from, end);
+      return;
     }
-  }
-
-  private static void ingest(HttpConnection node, int from) throws IOException {
-    String head =
-        "{\"position\":{\"sink\":\"s\",\"clusterId\":\"c\",\"topic\":\"t\",\"topicId\":\"t\",\"partition\":0},\"digest\":\"d\",\"operations\":[";
-    String operation = "{\"op\":\"upsert\",\"collection\":\"Person\",\"offset\":";
-    String batch =
-        IntStream.range(from, from + BATCH)
-            .mapToObj(
-                n -> operation + n + ",\"key\":{" + key(n) + "},\"document\":{" + values(n) + "}}")
-            .collect(Collectors.joining(",", head, "]}"));
-    String response = node.request("POST", "/ingest", batch);
-    if (response.split("\"created\"", -1).length != BATCH + 1) {
-      throw new IOException("not all records were stored: " + response);
+    for (int n = from; n < end; n++) {
+      node.graphql("mutation{create_Person(input:" + IngestedPeople.input(n) + "){age}}");
     }
-  }
-
-  private static String key(int n) {
-    return "\"id\":\"person-" + (100_000_000 + n) + "\"";
-  }
-
-  private static String values(int n) {
-    return "\"name\":\"Name of "
-        + Long.toString(n * 31L, 36)
-        + "\",\"age\":"
-        + n % 100
-        + ",\"score\":"
-        + (n % 1000 + 0.25)
-        + ",\"sent\":0";
   }
 
   /** Reads documents by DocID, and field blocks by CID. Each is read once, and has a random age. */
