@@ -54,6 +54,20 @@ public record ExtendedJson(
     return !wrapper.isEmpty() || !written.equals(nested);
   }
 
+  /** Returns whether the node, which sorts the fields of objects by name, changes their order. */
+  public boolean isReordered() {
+    return isUnsorted(nested);
+  }
+
+  private static boolean isUnsorted(@Nullable Object value) {
+    if (!(value instanceof Map<?, ?> object)) {
+      return JsonInput.items(value).stream().anyMatch(ExtendedJson::isUnsorted);
+    }
+    List<String> names = object.keySet().stream().map(String::valueOf).toList();
+    return !names.equals(names.stream().sorted().toList())
+        || object.values().stream().anyMatch(ExtendedJson::isUnsorted);
+  }
+
   /**
    * Removes the wrappers.
    *

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param isCanonical whether numbers and dates name their types, too
  */
 public record ExtendedJsonWriter(boolean isCanonical) {
-  private static final Pattern OBJECT_ID = Pattern.compile("[0-9a-f]{24}");
+  static final Pattern OBJECT_ID = Pattern.compile("[0-9a-f]{24}");
   private static final Pattern HEX = Pattern.compile("[0-9a-f]*");
   private static final Pattern INTEGER = Pattern.compile("-?\\d+");
 

@@ -16,11 +16,14 @@ public final class FormulaGuard {
   private static final Pattern GUARDED =
       Pattern.compile("^'" + AT_START + "|(?<=[;\\t])'" + INSIDE);
 
+  private static final Pattern NEGATIVE_NUMBER =
+      Pattern.compile("-(0|[1-9]\\d*+)([.,]\\d++)?([eE][-+]?\\d++)?");
+
   private FormulaGuard() {}
 
-  /** Returns the text of a cell that shows {@code text}. */
+  /** Returns the text of a cell that shows {@code text}. A plain number is not a formula. */
   public static String add(String text) {
-    return UNGUARDED.matcher(text).replaceAll("'");
+    return NEGATIVE_NUMBER.matcher(text).matches() ? text : UNGUARDED.matcher(text).replaceAll("'");
   }
 
   /** Removes the apostrophes of {@link #add}. */

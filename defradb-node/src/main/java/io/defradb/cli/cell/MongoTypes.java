@@ -22,6 +22,9 @@ public final class MongoTypes {
   /** The field that stores the types. */
   public static final Field FIELD = new Field("_mongoTypes", FieldKind.JSON, null);
 
+  /** The field that identifies a document in MongoDB. */
+  public static final String ID = "_id";
+
   static final String NULL = "null";
   static final String STRING = "string";
 
@@ -54,9 +57,21 @@ public final class MongoTypes {
     return new Value.Fields(merged);
   }
 
+  /** Returns the type of an {@code _id}. MongoDB compares all its numbers by value. */
+  public static String typeOfId(Value id, Value types) {
+    if (types instanceof Value.Fields entries
+        && entries.values().get(ID) instanceof Value.Text type) {
+      return type.value().startsWith("$number") ? "number" : type.value();
+    }
+    if (id instanceof Value.Text text) {
+      return ExtendedJsonWriter.OBJECT_ID.matcher(text.value()).matches() ? "$oid" : STRING;
+    }
+    return "number";
+  }
+
   /** Returns the types that a field's values have in an export unless another one is stored. */
   private static Set<String> usualTypes(Field field) {
-    if (field.name().equals("_id") && field.kind() == FieldKind.STRING) {
+    if (field.name().equals(ID) && field.kind() == FieldKind.STRING) {
       return Set.of("$oid");
     }
     return switch (Objects.requireNonNullElse(field.kind().element(), field.kind())) {

@@ -86,18 +86,23 @@ final class CollectionList {
 
   /** Returns the number of documents as JSON: null, after a warning, if the node rejects it. */
   private static String count(Call call, NodeCall node, String name) throws IOException {
-    JsonBody query = JsonBody.object().text("query", "{ _count(" + name + ": {}) }");
-    String reason;
     try {
-      JsonNode response = NodeCall.parse(node.post("/graphql", query));
-      if (response.path("data").path("_count").isNumber()) {
-        return response.path("data").path("_count").asText();
-      }
-      reason = response.path("errors").path(0).path("message").asText();
+      return Long.toString(count(node, name));
     } catch (CommandException rejected) {
-      reason = rejected.getMessage();
+      call.console()
+          .err()
+          .println("Warning: " + name + " is not counted: " + rejected.getMessage());
+      return "null";
     }
-    call.console().err().println("Warning: " + name + " is not counted: " + reason);
-    return "null";
+  }
+
+  /** Returns the number of documents that the caller may read. Throws if the node rejects it. */
+  static long count(NodeCall node, String name) throws IOException {
+    JsonBody query = JsonBody.object().text("query", "{ _count(" + name + ": {}) }");
+    JsonNode response = NodeCall.parse(node.post("/graphql", query));
+    if (!response.path("data").path("_count").isNumber()) {
+      throw new CommandException(response.path("errors").path(0).path("message").asText());
+    }
+    return response.path("data").path("_count").asLong();
   }
 }

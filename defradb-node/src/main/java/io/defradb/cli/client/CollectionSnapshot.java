@@ -48,6 +48,17 @@ final class CollectionSnapshot implements Closeable {
         new String(NodeCall.result(answer), StandardCharsets.UTF_8).contains("\"docID\""));
   }
 
+  /** Returns a reader of whole collections. */
+  static StoredRows reader(NodeCall node, String purpose, Notes notes) {
+    return (collection, visitor) -> {
+      try (var snapshot =
+          new CollectionSnapshot(
+              node, Map.of("collections", collection), purpose + " " + collection)) {
+        snapshot.read(visitor, notes);
+      }
+    };
+  }
+
   /** Passes the documents to a visitor. Throws if the stream is truncated. */
   void read(StoredRows.Visitor visitor, Notes notes) throws IOException {
     var lines = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8));

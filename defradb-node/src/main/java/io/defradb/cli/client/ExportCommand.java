@@ -8,6 +8,7 @@ import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Flag;
+import io.defradb.cli.load.ExportedKeys;
 import io.defradb.cli.load.Target;
 import io.defradb.cli.rows.CsvSink;
 import io.defradb.cli.rows.JsonSink;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * CSV or JSON file. The node streams them from one snapshot.
  */
 final class ExportCommand {
+  private static final List<String> JSON_EXTENSIONS = List.of("json", "jsonl", "ndjson");
+  private static final List<String> BINARY_EXTENSIONS = List.of("ods", "parquet", "xls", "xlsx");
+
   private final Call call;
   private final FileFlags flags;
   private final Notes notes;
@@ -57,7 +61,11 @@ final class ExportCommand {
             Flag.list("fields", "Fields in their order, also _docID; default: all but _docID"),
             Flag.text("filter", "A filter in JSON"),
             Flag.text("format", "csv, ndjson or mongo; default: by the file's name, or ndjson"),
-            Flag.on("gzip", "Compress the output; default for a name that ends with .gz"))
+            Flag.on("gzip", "Compress the output; default for a name that ends with .gz"),
+            Flag.text(
+                "relations",
+                "docid, or key for the other type's @key; default: docid, but an _id for mongo"),
+            Flag.on("verbatim", "Write CSV without apostrophes before formulas"))
         .requiring("collection");
   }
 
@@ -67,6 +75,7 @@ final class ExportCommand {
     if (isGzip && flags.file().equals("-") && call.console().isOutputTerminal()) {
       throw new CommandException("compressed data is not written to a terminal: redirect it");
     }
+    String format = format();
     NodeCall node = NodeCall.of(call);
     Target target = CollectionList.find(node, name);
     if (target == null) {
@@ -78,13 +87,74 @@ final class ExportCommand {
       String filter = JsonBody.checkedObject(call.text("filter").get());
       parameters.put("filter", JsonBody.object().json(name, filter).toString());
     }
-    try (var snapshot = new CollectionSnapshot(node, parameters, "export")) {
-      OutputFile.write(
-          call.console(), flags.file(), isGzip, out -> copy(snapshot, sink(out, fields)));
-      notes.print(snapshot.count() + " documents are exported");
-    } catch (IOException e) {
-      throw new CommandException("write " + flags.file() + ": " + FileReason.of(e), e);
+    var extended = format.equals("mongo") ? new ExtendedJsonWriter(call.isOn("canonical")) : null;
+    if (extended != null && !target.fields().contains(MongoTypes.FIELD)) {
+      notes.print(
+          ("Warning: %s has no field %s, so absent fields are written as null, and nested values"
+                  + " without their types, such as 1 for 1.0.")
+              .formatted(name, MongoTypes.FIELD.name()));
     }
+    try (var keys = new ExportedKeys(relatedByKey(node, target, fields, extended != null))) {
+      keys.load(
+          CollectionSnapshot.reader(node, "list of the keys of", notes),
+          extended == null ? JsonSink::plain : extended::document);
+      try (var snapshot = new CollectionSnapshot(node, parameters, "export")) {
+        OutputFile.write(
+            call.console(),
+            flags.file(),
+            isGzip,
+            out -> copy(snapshot, keys, sink(out, fields, format, extended)));
+        keys.report(notes);
+        notes.print(snapshot.count() + " documents are exported");
+      } catch (IOException e) {
+        throw new CommandException("write " + flags.file() + ": " + FileReason.of(e), e);
+      }
+    }
+  }
+
+  private String format() {
+    String extension = flags.extension();
+    if (flags.format().isPresent() || extension.matches("[ct]sv")) {
+      return flags.format().orElse("csv");
+    }
+    if (BINARY_EXTENSIONS.contains(extension)) {
+      throw new CommandException(
+          "an export cannot write .%s files: name a .csv file, with --bom for Excel"
+              .formatted(extension));
+    }
+    if (!flags.file().equals("-") && !JSON_EXTENSIONS.contains(extension)) {
+      notes.print("The file is written as NDJSON; --format changes that.");
+    }
+    return "ndjson";
+  }
+
+  /** Returns the collections whose keys are written instead of DocIDs, by field. */
+  private Map<String, Target> relatedByKey(
+      NodeCall node, Target target, List<Field> fields, boolean isMongo) {
+    String choice = flags.relations().orElse("");
+    Map<String, Target> byKey = new HashMap<>();
+    Map<String, Target> related =
+        choice.equals("docid") ? Map.of() : CollectionList.related(node, target);
+    for (Field field : fields) {
+      Target other = related.get(field.name());
+      if (other == null) {
+        continue;
+      }
+      if (other.key().isEmpty()) {
+        if (choice.equals("key")) {
+          notes.print(
+              "Warning: %s is written as DocIDs, because %s has no @key."
+                  .formatted(field.name(), other.name()));
+        }
+      } else if (choice.equals("key") || (isMongo && other.key().equals(List.of(MongoTypes.ID)))) {
+        byKey.put(field.name(), other);
+      } else {
+        notes.print(
+            "Warning: %s is written as DocIDs; --relations key writes the %s of %s, by which two files join."
+                .formatted(field.name(), String.join(" and ", other.key()), other.name()));
+      }
+    }
+    return byKey;
   }
 
   private List<Field> fields(Target target) {
@@ -104,30 +174,34 @@ final class ExportCommand {
         : fields;
   }
 
-  private RowSink sink(Writer out, List<Field> fields) throws IOException {
-    String extension = flags.extension();
-    String format = flags.format().orElse(extension.matches("[ct]sv") ? "csv" : "ndjson");
+  private RowSink sink(
+      Writer out, List<Field> fields, String format, @Nullable ExtendedJsonWriter extended)
+      throws IOException {
     if (!format.equals("mongo")) {
       flags.requireAbsent(format, "canonical");
     }
     if (!format.equals("csv")) {
-      flags.requireAbsent(format, "bom", "decimal", "delimiter");
-      var extended = format.equals("mongo") ? new ExtendedJsonWriter(call.isOn("canonical")) : null;
+      flags.requireAbsent(format, "bom", "decimal", "delimiter", "verbatim");
       return new JsonSink(out, fields, extended, call.isOn("array"));
     }
     flags.requireAbsent(format, "array");
     char mark = Objects.requireNonNullElse(flags.decimalMark(), '.');
-    char usual = extension.equals("tsv") ? '\t' : mark == ',' ? ';' : ',';
+    char usual = flags.extension().equals("tsv") ? '\t' : mark == ',' ? ';' : ',';
     out.write(call.isOn("bom") ? CsvSink.BYTE_ORDER_MARK : "");
     return new CsvSink(
-        out, fields, Objects.requireNonNullElse(flags.delimiter(), usual), mark, notes);
+        out,
+        fields,
+        Objects.requireNonNullElse(flags.delimiter(), usual),
+        mark,
+        call.isOn("verbatim"),
+        notes);
   }
 
-  private void copy(CollectionSnapshot snapshot, RowSink sink) throws IOException {
+  private void copy(CollectionSnapshot snapshot, ExportedKeys keys, RowSink sink)
+      throws IOException {
     snapshot.read(
         stored -> {
-          Map<Object, @Nullable Object> document = new HashMap<>();
-          stored.fields().forEach(document::put);
+          Map<Object, @Nullable Object> document = keys.apply(stored);
           document.put(Target.DOC_ID, stored.docId());
           sink.write(document);
         },

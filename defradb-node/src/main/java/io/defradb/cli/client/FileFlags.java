@@ -58,6 +58,10 @@ record FileFlags(Call call) {
     return choice("format", List.of("csv", "ndjson", "mongo"));
   }
 
+  Optional<String> relations() {
+    return choice("relations", List.of("docid", "key"));
+  }
+
   @Nullable Character delimiter() {
     String text = call.text("delimiter").orElse(null);
     if (text == null) {
@@ -135,6 +139,25 @@ record FileFlags(Call call) {
       throw new CommandException("--append excludes --match, --skip-existing and --upsert");
     }
     return choices;
+  }
+
+  /** Returns the given flags that decide which values the rows of a file get. */
+  List<String> givenForValues() {
+    return Stream.of(
+            "dates",
+            "decimal",
+            "first-year",
+            "format",
+            "ignore",
+            "match",
+            "null",
+            "rename",
+            "time-zone",
+            "upsert",
+            "verbatim")
+        .filter(call::isGiven)
+        .map(flag -> "--" + flag)
+        .toList();
   }
 
   /** Throws if one of the flags is given, because the file's format has no use for it. */

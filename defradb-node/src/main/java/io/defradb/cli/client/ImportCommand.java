@@ -27,6 +27,8 @@ import io.defradb.cli.rows.RowSource;
 import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.error.DefraException;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,12 +50,14 @@ final class ImportCommand {
   private final FileFlags flags;
   private final NodeCall node;
   private final Notes notes;
+  private final StoredRows stored;
 
   private ImportCommand(Call call) {
     this.call = call;
     this.flags = new FileFlags(call);
     this.node = NodeCall.of(call);
     this.notes = new Notes(call.console().err());
+    this.stored = CollectionSnapshot.reader(node, "comparison with", notes);
   }
 
   static Command command() {
@@ -115,15 +119,18 @@ final class ImportCommand {
       Map<String, Target> related = CollectionList.related(node, survey.target());
       try (var relations = new RelationKeys(related);
           var check = new RepeatCheck(survey, repeats, notes)) {
-        relations.load(survey, source, this::readStored);
-        boolean isCompared =
-            existing != null
-                && !call.isOn("append")
-                && check.isNeeded()
-                && hasDocuments(existing, repeats);
+        relations.load(survey, source, stored);
+        Optional<Boolean> hasDocuments =
+            existing != null && !call.isOn("append") && check.isUseful()
+                ? CollectionSnapshot.hasDocuments(node, name)
+                : Optional.of(false);
+        if (hasDocuments.isEmpty() && check.isNeeded()) {
+          reportUnreadable(survey.target(), repeats);
+        }
+        boolean isCompared = hasDocuments.orElse(false);
         if (isCompared || check.isByMatch()) {
           try (var maker = new DocumentMaker(survey, file, flags.appendedName(), relations)) {
-            check.run(source, maker, isCompared ? this::readStored : (collection, visitor) -> {});
+            check.run(source, maker, isCompared ? stored : (collection, visitor) -> {});
           }
         }
         check.requireDecided();
@@ -132,18 +139,58 @@ final class ImportCommand {
           if (existing == null) {
             create(survey.target());
           }
-          store(source, survey, maker, check, rejects);
-          new DanglingLinks(linked(related, survey), survey, notes)
-              .report(source, this::readStored);
+          // Unless the comparison has skipped the stored keys, the node must skip them.
+          String skip =
+              repeats.isSkipping() && hasDocuments.isEmpty() ? "skipExisting" : "skipEqual";
+          long added = store(source, survey, maker, check, skip, rejects);
+          if (added > 0
+              && check.canDouble()
+              && !call.isOn("append")
+              && hasDocuments.isPresent()
+              && hasOtherCount(name, check.storedDocuments() + added)) {
+            try (var again = new DocumentMaker(survey, file, flags.appendedName(), relations)) {
+              requireNoNewCopies(source, survey, again, check.surplusCopies());
+            }
+          }
+          new DanglingLinks(linked(related, survey), survey, notes).report(source, stored);
           if (rejects.count() > 0) {
             if (!call.isOn("dry-run")) {
-              relations.reportMissing(survey, source, this::readStored, notes);
+              relations.reportMissing(survey, source, stored, notes);
             }
+            List<String> needed = flags.givenForValues();
             throw new CommandException(
-                "%s of %s rows were rejected: correct them in %s, and import that file"
-                    .formatted(rejects.count(), survey.rows(), rejects.path()));
+                "%s of %s rows were rejected: correct them in %s, and import that file%s"
+                    .formatted(
+                        rejects.count(),
+                        survey.rows(),
+                        rejects.path(),
+                        needed.isEmpty() ? "" : " with the same " + String.join(", ", needed)));
           }
         }
+      }
+    }
+  }
+
+  private boolean hasOtherCount(String collection, long expected) throws IOException {
+    try {
+      return CollectionList.count(node, collection) != expected;
+    } catch (CommandException notCounted) { // a limit of queries does not apply to a snapshot
+      return CollectionSnapshot.hasDocuments(node, collection).isPresent();
+    }
+  }
+
+  /** Throws if another writer has added rows of the file since it was compared. */
+  private void requireNoNewCopies(
+      RowSource source, FileSurvey.Result survey, DocumentMaker maker, long copiesBefore)
+      throws IOException, InterruptedException {
+    var unprinted = new Notes(new PrintStream(OutputStream.nullOutputStream()));
+    try (var check = new RepeatCheck(survey, flags.repeats(), unprinted)) {
+      check.run(source, maker, stored);
+      if (check.surplusCopies() > copiesBefore) {
+        throw new CommandException(
+            ("%s rows are now in %s twice, because another import or writer has added them at the"
+                    + " same time: delete the copies, and import one file after the other, or declare a @key")
+                .formatted(check.surplusCopies() - copiesBefore, survey.target().name()));
       }
     }
   }
@@ -161,27 +208,16 @@ final class ImportCommand {
     return linked;
   }
 
-  private boolean hasDocuments(Target target, RepeatChoices repeats) {
-    Optional<Boolean> found = CollectionSnapshot.hasDocuments(node, target.name());
-    if (found.isEmpty()) {
-      String problem =
-          "you may not read " + target.name() + ", so rows that it already has cannot be found";
-      if (repeats.isSkipping()
-          || !repeats.match().isEmpty()
-          || (repeats.isUpsert() && target.key().isEmpty())) {
-        throw new CommandException(problem);
-      }
-      notes.print("Warning: " + problem + ".");
+  /** Warns that the rows cannot be compared, or throws if a flag depends on that. */
+  private void reportUnreadable(Target target, RepeatChoices repeats) {
+    String problem =
+        "you may not read " + target.name() + ", so rows that it already has cannot be found";
+    if (repeats.isSkipping()
+        || !repeats.match().isEmpty()
+        || (repeats.isUpsert() && target.key().isEmpty())) {
+      throw new CommandException(problem);
     }
-    return found.orElse(false);
-  }
-
-  private void readStored(String collection, StoredRows.Visitor visitor) throws IOException {
-    try (var snapshot =
-        new CollectionSnapshot(
-            node, Map.of("collections", collection), "comparison with " + collection)) {
-      snapshot.read(visitor, notes);
-    }
+    notes.print("Warning: " + problem + ".");
   }
 
   private RowSource source(InputText text, @Nullable Target existing, ColumnChoices choices)
@@ -254,15 +290,16 @@ final class ImportCommand {
         rejects);
   }
 
-  private void store(
+  /** Stores the rows, prints their counts, and returns the number of new documents. */
+  private long store(
       RowSource source,
       FileSurvey.Result survey,
       DocumentMaker maker,
       RepeatCheck check,
+      String skip,
       RejectFile rejects)
       throws IOException, InterruptedException {
     Target target = survey.target();
-    String skip = call.isOn("skip-existing") ? "skipExisting" : "skipEqual";
     RowUpload upload =
         upload(target, call.isOn("upsert") && !target.key().isEmpty() ? "upsert" : skip, rejects);
     RowUpload updates = upload(target, "upsert", rejects);
@@ -276,6 +313,8 @@ final class ImportCommand {
               skipped.incrementAndGet();
             } else if (action instanceof RepeatCheck.Create create && !call.isOn("dry-run")) {
               upload.add(row, create.row().creation());
+            } else if (action instanceof RepeatCheck.Overwrite change && !call.isOn("dry-run")) {
+              upload.addChange(row, change.row().creation());
             } else if (action instanceof RepeatCheck.Update update && !call.isOn("dry-run")) {
               updates.add(row, update.row().update(update.docId()));
             }
@@ -300,8 +339,9 @@ final class ImportCommand {
             .json("stored", Long.toString(upload.stored() + updates.stored()))
             .json("existing", Long.toString(upload.existing()))
             .json("rejected", Long.toString(rejects.count()));
-    if (updates.stored() > 0) {
-      notes.print("Updated documents: " + updates.stored());
+    check.reportLacking();
+    if (call.isOn("upsert") && check.hasRun() && !call.isOn("dry-run")) {
+      notes.print("Updated documents: " + (updates.stored() + upload.changed()));
     }
     if (call.isOn("append") && upload.existing() > 0) {
       notes.print(
@@ -322,6 +362,7 @@ final class ImportCommand {
     if (maker.count() != survey.rows()) {
       throw new CommandException("the file has changed during the import");
     }
+    return upload.stored() - upload.changed();
   }
 
   private static RepeatCheck.@Nullable Action decide(

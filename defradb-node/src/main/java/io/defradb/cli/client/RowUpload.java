@@ -8,6 +8,7 @@ import io.defradb.client.NodeAnswer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +28,12 @@ final class RowUpload {
   private final RejectFile rejects;
   private final List<Row> rows = new ArrayList<>();
   private final List<byte[]> documents = new ArrayList<>();
+
+  /** The positions of the waiting rows that change a document. */
+  private final BitSet changes = new BitSet();
+
   private long bytes;
+  private long changed;
   private long stored;
   private long existing;
 
@@ -45,6 +51,12 @@ final class RowUpload {
     }
   }
 
+  /** Adds a row that changes a stored document. */
+  void addChange(Row row, byte[] document) throws IOException, InterruptedException {
+    changes.set(rows.size());
+    add(row, document);
+  }
+
   /** Counts a row that is not sent, because the node has it. */
   void countExisting() {
     existing++;
@@ -60,6 +72,7 @@ final class RowUpload {
         long found = NodeCall.parse(answer.body()).path("Existing").asLong();
         existing += found;
         stored += count - found;
+        changed += changes.get(from, from + count).cardinality();
         from += count;
         size = 2 * count;
         continue;
@@ -77,6 +90,7 @@ final class RowUpload {
     }
     rows.clear();
     documents.clear();
+    changes.clear();
     bytes = 0;
   }
 
@@ -108,6 +122,11 @@ final class RowUpload {
   /** Returns the number of rows that this upload has written. */
   long stored() {
     return stored;
+  }
+
+  /** Returns the number of written rows that have changed a document. */
+  long changed() {
+    return changed;
   }
 
   /** Returns the number of rows whose documents the node had before. */

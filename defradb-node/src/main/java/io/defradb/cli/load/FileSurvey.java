@@ -1,5 +1,6 @@
 package io.defradb.cli.load;
 
+import io.defradb.cli.cell.Cell;
 import io.defradb.cli.cell.ExtendedJson;
 import io.defradb.cli.cell.Field;
 import io.defradb.cli.cell.MongoTypes;
@@ -32,7 +33,6 @@ public final class FileSurvey {
   /** The field of a new collection without a key that keeps equal rows apart. */
   private static final String ROW_ID = "rowID";
 
-  private static final String MONGO_ID = "_id";
   private static final int COLUMNS_MAX = 2_000;
 
   private final String collection;
@@ -47,7 +47,22 @@ public final class FileSurvey {
   private final Set<String> relationsByDocId = new HashSet<>();
   private @Nullable String docIdColumn;
   private @Nullable String indexColumn;
+
+  /** Whether the index has a 0 or a 1, with which pandas and R begin to count. */
+  private boolean indexHasStart;
+
+  /** Whether the user or a value says that the file comes from MongoDB. */
   private boolean isMongo;
+
+  /**
+   * Whether the file is JSON with an {@code _id}, as a plain export of this program can be, too.
+   */
+  private boolean seemsMongo;
+
+  private boolean isCsv;
+  private @Nullable String firstProblem;
+  private @Nullable String firstReordered;
+  private long readableRows;
   private boolean beginsWithColumns;
   private long rows;
 
@@ -62,7 +77,8 @@ public final class FileSurvey {
       this.survey = survey;
       this.target = target;
       this.readers = readers;
-      this.keepsMongoTypes = survey.isMongo && target.fields().contains(MongoTypes.FIELD);
+      this.keepsMongoTypes =
+          (survey.isMongo || survey.seemsMongo) && target.fields().contains(MongoTypes.FIELD);
     }
 
     public Target target() {
@@ -114,6 +130,15 @@ public final class FileSurvey {
       return keepsMongoTypes;
     }
 
+    /** Returns whether the file's MongoDB types replace those of stored documents. */
+    boolean replacesMongoTypes() {
+      return keepsMongoTypes && survey.isMongo;
+    }
+
+    boolean isCsv() {
+      return survey.isCsv;
+    }
+
     /** Returns whether the import gives every row an ID that keeps equal rows apart. */
     public boolean generatesIds() {
       return !fields().containsAll(target.generatedIdentity());
@@ -124,7 +149,7 @@ public final class FileSurvey {
       String column = Objects.requireNonNullElse(survey.indexColumn, "");
       ColumnReader reader = readers.get(survey.indexColumn);
       // A column that the user has named has values, such as years.
-      return reader == null || !survey.choices.name(column).equals(column)
+      return reader == null || !survey.indexHasStart || !survey.choices.name(column).equals(column)
           ? null
           : reader.field().name();
     }
@@ -164,6 +189,11 @@ public final class FileSurvey {
     requireKnown();
     source.read(this::add);
     requireKnown();
+    isCsv = !source.columns().isEmpty();
+    seemsMongo =
+        source.canBeMongo()
+            && columns.containsKey(MongoTypes.ID)
+            && !columnsByField.containsKey(MongoTypes.FIELD.name());
     var numbers = new Evidence();
     var dates = new Evidence();
     columns.values().forEach(column -> column.report(numbers, dates));
@@ -176,7 +206,7 @@ public final class FileSurvey {
       boolean isFilled =
           target.generated().contains(name)
               || Objects.requireNonNull(target.field(name)).defaultValue() != null;
-      if (rows > 0 && !isFilled && !columnsByField.containsKey(name)) {
+      if (readableRows > 0 && !isFilled && !columnsByField.containsKey(name)) {
         throw new CommandException(
             "the file has no column for the key %s: give --rename COLUMN=%s".formatted(name, name));
       }
@@ -189,14 +219,21 @@ public final class FileSurvey {
               .formatted(collection, MongoTypes.FIELD.sdl()));
     }
     if (!isMongo
-        && source.columns().isEmpty()
+        && existing != null
+        && !isCsv
         && target.fields().contains(MongoTypes.FIELD)
         && !columnsByField.containsKey(MongoTypes.FIELD.name())) {
       notes.print(
           "The file has no types of MongoDB, so stored documents keep theirs; --format mongo replaces them.");
     }
-    if (isMongo || columns.containsKey(MONGO_ID)) {
+    if (isMongo || columns.containsKey(MongoTypes.ID)) {
       reportRenamed();
+    }
+    if ((isMongo || seemsMongo) && firstReordered != null) {
+      notes.print(
+          ("Warning: the fields of nested objects are sorted by name, as those of %s. MongoDB"
+                  + " takes an object with another order for another value.")
+              .formatted(firstReordered));
     }
     if (rows == 1 && beginsWithColumns) {
       notes.print(
@@ -227,6 +264,14 @@ public final class FileSurvey {
 
   private void add(Row row) {
     rows++;
+    if (row.problem() == null) {
+      readableRows++;
+    } else if (firstProblem == null) {
+      firstProblem = row.place() + ": " + row.problem();
+    }
+    indexHasStart |=
+        row.values().get(indexColumn) instanceof Cell number
+            && List.of("0", "1").contains(number.bare());
     if (rows == 1) {
       beginsWithColumns =
           !row.values().isEmpty() && row.values().values().stream().allMatch(FileSurvey::isColumn);
@@ -239,6 +284,11 @@ public final class FileSurvey {
                 column.add(row.line(), value);
                 isMongo =
                     isMongo || (value instanceof ExtendedJson extended && extended.isConverted());
+                if (firstReordered == null
+                    && value instanceof ExtendedJson extended
+                    && extended.isReordered()) {
+                  firstReordered = column.name() + " in " + row.place();
+                }
                 if (existing != null && existing.relations().containsKey(column.name())) {
                   if (RelationKeys.isKey(value)) {
                     relationsByKey.add(column.name());
@@ -327,7 +377,9 @@ public final class FileSurvey {
     List<Field> fields =
         new ArrayList<>(readers.values().stream().map(ColumnReader::field).toList());
     if (rows == 0 || fields.isEmpty()) {
-      throw new CommandException("the file has no values from which a type could be inferred");
+      throw new CommandException(
+          "the file has no values from which a type could be inferred"
+              + (firstProblem == null ? "" : ": " + firstProblem));
     }
     Stream.concat(choices.types().keySet().stream(), choices.key().stream())
         .filter(name -> !columnsByField.containsKey(name))
@@ -339,13 +391,13 @@ public final class FileSurvey {
                       .formatted(
                           name, String.join(", ", fields.stream().map(Field::name).toList())));
             });
-    if (isMongo && !columnsByField.containsKey(MongoTypes.FIELD.name())) {
+    if ((isMongo || seemsMongo) && !columnsByField.containsKey(MongoTypes.FIELD.name())) {
       fields.add(MongoTypes.FIELD);
     }
     List<String> key = choices.key();
     if (key.isEmpty() && fields.stream().anyMatch(FileSurvey::isMongoId)) {
-      key = List.of(MONGO_ID);
-    } else if (key.isEmpty() && columnsByField.containsKey(MONGO_ID)) {
+      key = List.of(MongoTypes.ID);
+    } else if (key.isEmpty() && columnsByField.containsKey(MongoTypes.ID)) {
       notes.print(
           "Warning: _id is not the key, because its values are not all strings or all integers."
               + " An export sorts the fields of an object, which MongoDB takes for another _id.");
@@ -375,7 +427,7 @@ public final class FileSurvey {
   }
 
   private static boolean isMongoId(Field field) {
-    return field.name().equals(MONGO_ID)
+    return field.name().equals(MongoTypes.ID)
         && (field.kind() == FieldKind.STRING || field.kind() == FieldKind.INT);
   }
 }

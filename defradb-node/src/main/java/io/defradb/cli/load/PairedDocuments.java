@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
 
-/** Stores the documents that rows have found in a temporary file, until the rows are read again. */
+/** Stores documents in a temporary file, until the rows that name them are read. */
 final class PairedDocuments implements Closeable {
   private final FileChannel file;
 
@@ -31,6 +31,10 @@ final class PairedDocuments implements Closeable {
     while (json.hasRemaining()) {
       file.write(json);
     }
+  }
+
+  boolean contains(Digest docId) throws IOException {
+    return positions.get(docId)[1] > 0;
   }
 
   StoredRow get(Digest docId) throws IOException {

@@ -10,7 +10,9 @@ import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -24,6 +26,9 @@ public final class RepeatCheck implements Closeable {
 
   /** The row is sent as a new document. The node still recognizes its key. */
   public record Create(Draft row) implements Action {}
+
+  /** The row is sent like a new document, and changes the document that has its key. */
+  public record Overwrite(Draft row) implements Action {}
 
   /** The row is already stored. */
   public record Skip() implements Action {}
@@ -53,13 +58,19 @@ public final class RepeatCheck implements Closeable {
   private final EqualRows equal;
   private final CorrectedColumn corrected;
   private final RewrittenCodes codes;
+  private final SurplusCopies copies;
   private final Notes notes;
 
   /** Whether the decision about a row needs the values of its document. */
   private final boolean needsDocuments;
 
   private final PairedDocuments documents;
+
+  /** Maps the stored fields that rows lack to the place of the first such row. */
+  private final Map<String, String> lacking = new LinkedHashMap<>();
+
   private boolean hasRun;
+  private long storedDocuments;
   private long identifiedRows;
   private long changedRows;
   private long changedDocuments;
@@ -87,19 +98,45 @@ public final class RepeatCheck implements Closeable {
     this.omitted = target.fields().stream().filter(it -> !compared.contains(it.name())).toList();
     this.identified = new IdentifiedRows(survey, choices.match());
     this.equal = new EqualRows(survey.rows());
-    this.corrected = new CorrectedColumn(compared);
+    this.corrected = new CorrectedColumn(target, compared);
+    this.copies = new SurplusCopies(survey.rows());
     this.codes = new RewrittenCodes(survey, choices.match());
     this.needsDocuments =
-        target.fields().contains(MongoTypes.FIELD)
-            || (!target.key().isEmpty() && (choices.isDryRun() || survey.indexField() != null));
+        changesRows() || choices.isUpsert() || (!target.key().isEmpty() && choices.isSkipping());
     this.documents = new PairedDocuments(needsDocuments ? survey.rows() : 0);
+  }
+
+  /** Returns whether a document determines what is sent for its row, or whether anything is. */
+  private boolean changesRows() {
+    return target.fields().contains(MongoTypes.FIELD)
+        || (!target.key().isEmpty() && (choices.isDryRun() || survey.indexField() != null));
+  }
+
+  /** Returns whether the comparison makes the counts exact, even if it is not needed. */
+  public boolean isUseful() {
+    return needsDocuments || isNeeded();
+  }
+
+  /** Returns whether another import can add the same rows without the node recognizing them. */
+  public boolean canDouble() {
+    return !isByKey && (keepsEqualRows || isByMatch());
+  }
+
+  /** Returns the number of documents that were compared. */
+  public long storedDocuments() {
+    return storedDocuments;
+  }
+
+  /** Returns how many more documents have the values of rows than the file has such rows. */
+  public long surplusCopies() {
+    return copies.count();
   }
 
   /** Returns false if the node's comparison by key is sufficient. */
   public boolean isNeeded() {
     return !isByKey
         || survey.docIdColumn() != null
-        || needsDocuments
+        || changesRows()
         || !survey.codeFields().isEmpty();
   }
 
@@ -141,6 +178,9 @@ public final class RepeatCheck implements Closeable {
     codes.addRow(draft, row.line());
     Digest values = digest(draft::value);
     identified.addRow(draft, values, isAnonymous(draft));
+    if (canDouble() && (isByMatch() || isAnonymous(draft))) {
+      copies.addRow(likeness(draft::value, values));
+    }
     if (isAnonymous(draft)) {
       equal.addRow(values);
       corrected.addRow(target.normalized(draft::value));
@@ -149,6 +189,11 @@ public final class RepeatCheck implements Closeable {
 
   private Digest digest(Function<String, Value> values) {
     return Digest.of(compared, target.normalized(values));
+  }
+
+  /** Returns the digest that is equal for two copies of a row. */
+  private Digest likeness(Function<String, Value> values, Digest content) {
+    return isByMatch() ? Digest.of(choices.match(), target.normalized(values)) : content;
   }
 
   private void requireMatchValues(Draft row) {
@@ -169,6 +214,10 @@ public final class RepeatCheck implements Closeable {
     Function<String, Value> stored = document.values(target);
     codes.addDocument(stored);
     Digest values = digest(stored);
+    storedDocuments++;
+    if (canDouble()) {
+      copies.addDocument(likeness(stored, values));
+    }
     IdentifiedRows.Pair pair = identified.addDocument(document.docId(), stored, values);
     if (pair != null) {
       count(pair);
@@ -224,8 +273,8 @@ public final class RepeatCheck implements Closeable {
       requireNoRepeats();
     } else if (keepsEqualRows && equal.unpairedRows() > 0) {
       notes.print(
-          ("Rows that equal no document are added (%s), including any whose documents "
-                  + "were deleted.")
+          ("Rows that equal no document count as new (%s). If the file has changed, even in"
+                  + " its order, this brings back the rows of deleted and erased documents.")
               .formatted(equal.unpairedRows()));
     }
     if (changedDocuments > 0 && !choices.isUpsert()) {
@@ -266,9 +315,9 @@ public final class RepeatCheck implements Closeable {
     if (seemsCorrected || (equal.pairs() > 0 && (keepsEqualRows || hasPartialRows))) {
       throw question(known + " of the " + survey.rows() + " rows", REMEDIES);
     }
-    String column = corrected.find(target);
-    if (column != null && equal.unpairedRows() > known) {
-      throw question("documents that differ from the rows only in " + column, REMEDIES);
+    String similar = corrected.find();
+    if (similar != null && equal.unpairedRows() > known) {
+      throw question(similar, REMEDIES);
     }
   }
 
@@ -306,9 +355,17 @@ public final class RepeatCheck implements Closeable {
               .formatted(pair.rows() > 1 ? "rows" : "documents", identified.name(pair.kind())));
     }
     Draft row = needsDocuments ? keepMongoFields(draft, place, stored(pair)) : draft;
-    return pair.isEqual() || !choices.isUpsert()
-        ? new Skip()
-        : new Update(row, pair.docId().docId());
+    if (pair.isEqual() || !choices.isUpsert()) {
+      return new Skip();
+    }
+    requireAllDigits(row, stored(pair));
+    return new Update(row, pair.docId().docId());
+  }
+
+  private void requireAllDigits(Draft row, Function<String, Value> stored) {
+    if (survey.isCsv()) {
+      RoundedDigits.requireNone(row, stored);
+    }
   }
 
   private Function<String, Value> stored(IdentifiedRows.Pair pair) throws IOException {
@@ -319,7 +376,11 @@ public final class RepeatCheck implements Closeable {
   private Action decideByKey(Draft draft, String place, Function<String, Value> stored) {
     Draft row = keepMongoFields(draft, place, stored);
     if (choices.isUpsert()) {
-      return new Create(row);
+      requireAllDigits(row, stored);
+      return row.differences(stored).isEmpty() ? new Create(row) : new Overwrite(row);
+    }
+    if (choices.isSkipping()) {
+      return new Skip();
     }
     String index = survey.indexField();
     if (index != null) {
@@ -329,44 +390,71 @@ public final class RepeatCheck implements Closeable {
       return new Create(row);
     }
     List<String> different = row.differences(stored);
-    if (different.isEmpty() || choices.isSkipping()) {
+    if (different.isEmpty()) {
       return new Skip();
     }
     throw new CommandException(
         "the document with this key differs in " + String.join(", ", different) + UPSERT_HINT);
   }
 
-  /** Keeps the types of the fields that a row from MongoDB lacks, and names these fields. */
+  /** Keeps the types of the fields that a row from MongoDB lacks, and collects these fields. */
   private Draft keepMongoFields(Draft row, String place, Function<String, Value> stored) {
     if (!target.fields().contains(MongoTypes.FIELD)) {
       return row;
     }
     String types = MongoTypes.FIELD.name();
+    if (survey.replacesMongoTypes() && row.given().containsKey(MongoTypes.ID)) {
+      requireSameIdType(row::value, stored);
+    }
     for (Field field : target.fields()) {
       String name = field.name();
       boolean isLacking =
           !row.given().containsKey(name)
               && !name.equals(types)
               && !target.generated().contains(name);
-      if (isLacking
-          && !stored.apply(name).equals(field.initialValue())
-          && notes.isNew("lacks " + name)) {
-        notes.print(
-            ("Warning: documents keep the field %s although their rows lack it, as in %s; "
-                    + "a null with --upsert removes the value.")
-                .formatted(name, place));
+      if (isLacking && !stored.apply(name).equals(field.initialValue())) {
+        lacking.putIfAbsent(name, place);
       }
     }
-    return survey.keepsMongoTypes()
-        ? row.with(
-            types, MongoTypes.merge(row.value(types), stored.apply(types), row.given().keySet()))
-        : row;
+    if (survey.replacesMongoTypes()) {
+      return row.with(
+          types, MongoTypes.merge(row.value(types), stored.apply(types), row.given().keySet()));
+    }
+    return survey.keepsMongoTypes() ? row.with(types, stored.apply(types)) : row;
+  }
+
+  private static void requireSameIdType(
+      Function<String, Value> row, Function<String, Value> stored) {
+    String types = MongoTypes.FIELD.name();
+    Value id = row.apply(MongoTypes.ID);
+    String ofRow = MongoTypes.typeOfId(id, row.apply(types));
+    String ofDocument = MongoTypes.typeOfId(id, stored.apply(types));
+    if (id.equals(stored.apply(MongoTypes.ID)) && !ofRow.equals(ofDocument)) {
+      throw new CommandException(
+          ("_id has the type %s, but is stored with the type %s, which is another document in"
+                  + " MongoDB: write it in the stored type, or give it another value")
+              .formatted(ofRow, ofDocument));
+    }
+  }
+
+  /** Names the stored fields that the decided rows lack. */
+  public void reportLacking() {
+    if (!lacking.isEmpty()) {
+      notes.print(
+          ("Warning: documents keep the %s %s although their rows have no such value, as in %s; "
+                  + "a null with --upsert removes a value.")
+              .formatted(
+                  lacking.size() == 1 ? "field" : "fields",
+                  String.join(", ", lacking.keySet()),
+                  lacking.values().iterator().next()));
+    }
   }
 
   @Override
   public void close() throws IOException {
     try (identified;
         codes;
+        copies;
         documents) {
       equal.close();
     }

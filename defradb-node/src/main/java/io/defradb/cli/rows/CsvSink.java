@@ -13,13 +13,14 @@ import java.io.StringWriter;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Writes documents as CSV. Null is an empty cell, and an empty text is {@code ""}. Lists and JSON
- * values are written as JSON. No cell is a formula.
+ * values are written as JSON. No cell is a formula, unless the text is written verbatim.
  */
 public final class CsvSink implements RowSink {
   /** Tells Excel that a file is UTF-8. */
@@ -47,15 +48,24 @@ public final class CsvSink implements RowSink {
   private final char delimiter;
   private final char decimalMark;
   private final Notes notes;
+  private final boolean isVerbatim;
   private long emptyRows;
+  private long guardedCells;
 
   /** Writes the header. */
-  public CsvSink(Writer out, List<Field> fields, char delimiter, char decimalMark, Notes notes)
+  public CsvSink(
+      Writer out,
+      List<Field> fields,
+      char delimiter,
+      char decimalMark,
+      boolean isVerbatim,
+      Notes notes)
       throws IOException {
     this.out = out;
     this.fields = fields;
     this.delimiter = delimiter;
     this.decimalMark = decimalMark;
+    this.isVerbatim = isVerbatim;
     this.notes = notes;
     out.write(
         line(delimiter, new ArrayList<>(fields.stream().map(Field::name).toList()), Set.of()));
@@ -73,17 +83,29 @@ public final class CsvSink implements RowSink {
   }
 
   private String cell(Field field, Object value) {
-    if (field.kind() == FieldKind.JSON || field.kind().isArray()) {
-      return guardedUnlessNumber(JsonInput.print(value));
+    if (field.kind() == FieldKind.JSON || field.kind().isArray() || value instanceof Map) {
+      return guarded(JsonInput.print(value));
     }
     String text = value.toString();
     return field.isNumber() && NumberText.parse(text, '.') != null
         ? text.replace('.', decimalMark)
-        : FormulaGuard.add(text);
+        : guarded(text);
+  }
+
+  private String guarded(String text) {
+    String cell = isVerbatim ? text : FormulaGuard.add(text);
+    guardedCells += cell.length() > text.length() ? 1 : 0;
+    return cell;
   }
 
   @Override
   public void finish() {
+    if (guardedCells > 0) {
+      notes.print(
+          ("Warning: cells that a spreadsheet could run as formulas got an apostrophe (%s). An"
+                  + " import removes it, but other programs do not; --verbatim writes the text unchanged.")
+              .formatted(guardedCells));
+    }
     if (emptyRows > 0) {
       notes.print(
           "Warning: %s rows have no value, and an import skips them. NDJSON keeps such documents."

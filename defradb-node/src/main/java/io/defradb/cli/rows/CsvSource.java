@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a CSV file. An empty cell is null, and {@code ""} is an empty text, unless the file
- * quotes all its cells. Rows without any value are skipped.
+ * quotes all its cells. Rows without any value are skipped, and counted in a note.
  */
 public final class CsvSource implements RowSource {
   private static final Pattern REJECTS = Pattern.compile("\"?" + Row.REASON + "\\b");
@@ -105,6 +105,8 @@ public final class CsvSource implements RowSource {
     Queue<CsvLine> held = new ArrayDeque<>();
     int skipLast = options.skipLast() == null ? 0 : options.skipLast();
     var totals = new TotalsCheck();
+    long emptyRows = 0;
+    long firstEmptyLine = 0;
     try (var lines = new Lines()) {
       if (layout.hasHeader()) {
         lines.next();
@@ -116,8 +118,15 @@ public final class CsvSource implements RowSource {
           if (held.size() > skipLast) {
             visitor.visit(row(held.remove()));
           }
+        } else if (Math.max(1, line.cells().size()) >= layout.names().size() && emptyRows++ == 0) {
+          firstEmptyLine = line.number();
         }
       }
+    }
+    if (emptyRows > 0 && notes.isNew("empty rows")) {
+      notes.print(
+          "Rows without any value are skipped (%s), as in line %s."
+              .formatted(emptyRows, firstEmptyLine));
     }
     if (options.skipLast() == null) {
       totals.requireNoTotals();

@@ -35,12 +35,14 @@ public final class JsonSink implements RowSink {
   @Override
   public void write(Object document) throws IOException {
     String json =
-        JsonInput.print(extended == null ? plain(document) : extended.document(fields, document));
+        JsonInput.print(
+            extended == null ? plain(fields, document) : extended.document(fields, document));
     out.write(isArray ? (isEmpty ? "[\n" : ",\n") + json : json + "\n");
     isEmpty = false;
   }
 
-  private Map<String, @Nullable Object> plain(Object document) {
+  /** Returns the values of some fields of a document, in the order of the fields. */
+  public static Map<String, @Nullable Object> plain(List<Field> fields, Object document) {
     Map<String, @Nullable Object> object = new LinkedHashMap<>();
     fields.forEach(field -> object.put(field.name(), JsonInput.get(document, field.name())));
     return object;

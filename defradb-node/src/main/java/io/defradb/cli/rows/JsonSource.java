@@ -140,6 +140,11 @@ public final class JsonSource implements RowSource {
   }
 
   @Override
+  public boolean canBeMongo() {
+    return dialect != Dialect.PLAIN;
+  }
+
+  @Override
   public boolean isMongo() {
     return dialect == Dialect.MONGO;
   }

@@ -32,6 +32,11 @@ public interface RowSource {
     return null;
   }
 
+  /** Returns whether the format is one in which MongoDB exports documents. */
+  default boolean canBeMongo() {
+    return false;
+  }
+
   /** Returns whether the user has said that the file comes from MongoDB. */
   default boolean isMongo() {
     return false;

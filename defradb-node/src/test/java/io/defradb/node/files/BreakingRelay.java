@@ -7,13 +7,35 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 
-/** Relays connections to a node, and closes the first one whose response contains a text. */
+/** Relays connections to a node, and interrupts the first one whose response contains a text. */
 final class BreakingRelay implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final AtomicBoolean hasBroken = new AtomicBoolean();
 
+  /** Runs at the interruption, and returns whether the connection is closed. */
+  private final BooleanSupplier interruption;
+
+  /** Creates a relay that closes the connection. */
   BreakingRelay(int nodePort, String trigger) throws IOException {
+    this(nodePort, trigger, () -> true);
+  }
+
+  /** Returns a relay that holds the response back while an action runs. */
+  static BreakingRelay pausing(int nodePort, String trigger, Runnable action) throws IOException {
+    return new BreakingRelay(
+        nodePort,
+        trigger,
+        () -> {
+          action.run();
+          return false;
+        });
+  }
+
+  private BreakingRelay(int nodePort, String trigger, BooleanSupplier interruption)
+      throws IOException {
+    this.interruption = interruption;
     start(
         () -> {
           while (true) {
@@ -39,7 +61,9 @@ final class BreakingRelay implements AutoCloseable {
         seen =
             seen.substring(Math.max(0, seen.length() - trigger.length()))
                 + new String(bytes, 0, count, StandardCharsets.ISO_8859_1);
-        if (seen.contains(trigger) && hasBroken.compareAndSet(false, true)) {
+        if (seen.contains(trigger)
+            && hasBroken.compareAndSet(false, true)
+            && interruption.getAsBoolean()) {
           return;
         }
         client.getOutputStream().write(bytes, 0, count);

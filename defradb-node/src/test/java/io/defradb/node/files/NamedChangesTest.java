@@ -1,0 +1,218 @@
+package io.defradb.node.files;
+
+import static io.defradb.node.files.FileCommands.counts;
+import static io.defradb.node.files.FileCommands.text;
+import static io.defradb.node.files.FileCommands.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An import or export keeps each row and cell, rejects it, or names the change. */
+class NamedChangesTest {
+  private static final String HEX = "\"65a000000000000000000001\"";
+  private static final String OID = "{\"$oid\":" + HEX + "}";
+
+  private static FileCommands files;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws IOException {
+    files = new FileCommands(folder);
+  }
+
+  @AfterAll
+  static void stop() {
+    files.close();
+  }
+
+  private static String created(String file, String flags) {
+    String name = files.newName();
+    files.load(name, file, "--create " + flags).ok();
+    return name;
+  }
+
+  @Test
+  void givenTextLikeFormulas_whenExported_thenGuardsAreCountedOrLeftOut() {
+    String name = created("s\n+49 30\n@bob\n-2.5\n", "");
+    var guarded = files.cli.run("client export --format csv --fields s -c " + name).ok();
+    assertThat(text(guarded).lines()).contains("'+49 30", "'@bob", "-2.5");
+    assertThat(guarded.err()).contains("apostrophe (2)", "--verbatim");
+    assertThat(files.export(name, "--format csv --fields s --verbatim").lines())
+        .contains("+49 30", "@bob", "-2.5");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a,b\n1,2\n,\n\n3,4\n", "a\n1\n\n3\n"})
+  void givenARowWithoutValues_whenImported_thenItIsCounted(String file) {
+    assertThat(files.load(files.newName(), file, "--create").ok().err())
+        .contains("skipped (1), as in line 3");
+  }
+
+  @Test
+  void givenOnlyAnObjectWithANameTwice_whenImported_thenThatIsTheReason() {
+    String file = "{\"k\":1,\"a\":1,\"a\":2}";
+    assertThat(files.load(files.add("k: Int @key a: Int"), file, "").error())
+        .contains("Rejected line 1")
+        .doesNotContain("no column");
+    assertThat(files.load(files.newName(), file, "--create").error()).contains("line 1");
+  }
+
+  @Test
+  void givenAnotherImportAfterTheComparison_whenRowsAreDoubled_thenTheImportFails()
+      throws IOException {
+    String name = files.add("a: Int rowID: String @generated");
+    Runnable other = () -> files.load(name, "a\n2\n1\n", "").ok();
+    try (var relay = relayWith(other)) {
+      assertThat(files.load(name, "a\n1\n2\n3\n", "--url 127.0.0.1:" + relay.port()).error())
+          .contains("2 rows are now in " + name + " twice");
+    }
+  }
+
+  @Test
+  void givenAnotherImportOfOtherRows_whenBothRun_thenBothSucceed() throws IOException {
+    String name = files.add("a: Int rowID: String @generated");
+    try (var relay = relayWith(() -> files.load(name, "a\n8\n9\n", "").ok())) {
+      files.load(name, "a\n1\n1\n", "--url 127.0.0.1:" + relay.port()).ok();
+    }
+    assertThat(files.documents(name, "a")).hasSize(4);
+  }
+
+  /** Runs an action between the snapshot that an import compares and its first write. */
+  private static BreakingRelay relayWith(Runnable action) throws IOException {
+    return BreakingRelay.pausing(files.node.httpAddress().getPort(), "\"end\"", action);
+  }
+
+  @Test
+  void givenRelationsByKey_whenExported_thenTheKeysReturnOrAWarningNamesTheFlag() {
+    String sdl =
+        """
+        type Writer {_id: String @key _mongoTypes: JSON posts: [Post]}
+        type Post {_id: Int @key author: Writer _mongoTypes: JSON}
+        type Buyer {no: String @key deals: [Deal]}
+        type Till @key(fields: ["site", "no"]) {site: String no: Int deals: [Deal]}
+        type Deal {buyer: Buyer till: Till}
+        """;
+    files.cli.run(utf8(sdl), "client schema add -").ok();
+    String post = "{\"_id\":1,\"author_id\":" + OID + "}\n";
+    files.load("Writer", "{\"_id\":" + OID + "}", "").ok();
+    files.load("Post", post, "").ok();
+    assertThat(files.export("Post", "--format mongo")).isEqualTo(post);
+    assertThat(files.export("Post", "--format mongo --relations docid")).contains("bae-");
+
+    files.load("Buyer", "no\n007\n", "").ok();
+    files.load("Till", "site,no\nnorth,1\n", "").ok();
+    String deal = "buyer_id,till_id\n007,\"{\"\"site\"\":\"\"north\"\",\"\"no\"\":1}\"\n";
+    files.load("Deal", deal, "").ok();
+    String command = "client export --format csv --fields buyer_id,till_id -c Deal";
+    assertThat(files.cli.run(command).ok().err())
+        .contains("--relations key writes the no of Buyer");
+    assertThat(text(files.cli.run(command + " --relations key").ok())).isEqualTo(deal);
+
+    files.cli.run("client collection delete --filter {no:{_eq:1}} --name Till").ok();
+    assertThat(files.cli.run(command + " --relations key").ok().err())
+        .contains("till_id keeps the DocIDs");
+  }
+
+  @Test
+  void givenMongoFilesWithPlainIds_whenExported_thenTheyAreUnchanged() throws IOException {
+    String first = "{\"_id\":1,\"a\":\"x\",\"o\":{\"d\":1.0}}";
+    String second = "{\"_id\":2,\"o\":{\"d\":2.0}}";
+    String name = created(first, "");
+    assertThat(counts(files.load(name, first + "\n" + second, "").ok()))
+        .containsExactly(2, 1, 1, 0);
+    assertThat(files.export(name, "--format mongo").lines())
+        .containsExactlyInAnyOrder(first, second);
+  }
+
+  @Test
+  void givenAPlainExportOfMongoDocuments_whenUpserted_thenTheyKeepTheirTypes() {
+    String file = "{\"_id\":" + OID + ",\"ref\":" + OID + "}\n";
+    String name = created(file, "");
+    files.load(name, files.export(name, ""), "--upsert").ok();
+    assertThat(files.export(name, "--format mongo")).isEqualTo(file);
+  }
+
+  @Test
+  void givenAStringWithTheDigitsOfAnObjectId_whenUpserted_thenItIsRejected() {
+    String file = "{\"_id\":" + OID + ",\"v\":1}\n";
+    String name = created(file, "");
+    assertThat(files.load(name, "{\"_id\":" + HEX + ",\"v\":2}", "--format mongo --upsert").error())
+        .contains("_id has the type string, but is stored with the type $oid");
+    assertThat(files.export(name, "--format mongo")).isEqualTo(file);
+  }
+
+  @Test
+  void givenUnsortedNestedFields_whenImportedFromMongoDb_thenAWarningNamesThem() {
+    assertThat(
+            files
+                .load(files.newName(), "{\"_id\":1,\"o\":[{\"z\":1,\"a\":2}]}", "--create")
+                .ok()
+                .err())
+        .contains("sorted by name, as those of o in line 1");
+  }
+
+  @Test
+  void givenSeveralAbsentFields_whenUpserted_thenOneWarningNamesThem() {
+    String name = created("{\"_id\":1,\"a\":1,\"b\":2,\"c\":3}", "");
+    assertThat(files.load(name, "_id,a\n1,5\n", "--upsert").ok().err())
+        .containsOnlyOnce("Warning")
+        .contains("keep the fields b, c");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--key k", "--match k", "--key k --types card:String"})
+  void givenARoundedNumber_whenUpserted_thenItIsRejectedAndTheChangesAreCounted(String flags) {
+    String name = created("k,card\n1,4111111111111234\n2,5\n3,6\n", flags);
+    String upsert = flags.startsWith("--match") ? "--match k --upsert" : "--upsert";
+    assertThat(files.load(name, "k,card\n1,4111111111111230\n2,5\n3,7\n4,8\n", upsert).error())
+        .contains("is the stored 4111111111111234", "Updated documents: 1");
+    assertThat(files.export(name, "")).contains("4111111111111234");
+  }
+
+  @Test
+  void givenFlagsThatChangeValues_whenRowsAreRejected_thenTheAdviceRepeatsThem() {
+    assertThat(files.load(files.add("n: Int"), "n\nx\n", "--time-zone Asia/Tokyo").error())
+        .contains("import that file with the same --time-zone");
+  }
+
+  @Test
+  void givenAnUnnamedIndexOfYears_whenRowsDifferOnlyInIt_thenTheyAreNew() throws IOException {
+    String name = created(",n\n2020,5\n2021,6\n", "");
+    assertThat(counts(files.load(name, ",n\n2023,5\n2024,9\n", "--skip-existing").ok()))
+        .containsExactly(2, 2, 0, 0);
+  }
+
+  @Test
+  void givenTwoCorrectedColumns_whenImported_thenItStopsUnlessTheTimesAreNew() {
+    String header = "name,p,q,day\n";
+    String name = created(header + "Ann,1,5,2026-01-01\nBob,2,6,2026-01-01\n", "");
+    String corrected = header + "Ann,10,50,2026-01-01\nBob,20,60,2026-01-01\n";
+    assertThat(files.load(name, corrected, "").error()).contains("the same name", "--match");
+    files.load(name, corrected.replace("01-01", "01-02"), "").ok();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--key name"})
+  void givenADeletedDocument_whenExistingRowsAreSkipped_thenItsRowIsRejected(String key)
+      throws IOException {
+    String file = "name,n\nAnn,1\nBob,2\n";
+    String name = created(file, key);
+    files.cli.run("client collection delete --filter {n:{_eq:2}} --name " + name).ok();
+    var ran = files.load(name, file, "--skip-existing");
+    assertThat(ran.error()).contains("Rejected line 3", "deleted").doesNotContain("not added");
+    assertThat(counts(ran)).containsExactly(2, 0, 1, 1);
+  }
+
+  @Test
+  void givenTheNameOfAWorkbook_whenExported_thenNoFileIsWritten() {
+    assertThat(files.cli.run("client export x.xlsx -c " + files.add("n: Int")).error())
+        .contains(".csv");
+    assertThat(files.folder.resolve("x.xlsx")).doesNotExist();
+  }
+}
