@@ -1,5 +1,6 @@
-// Reads a file of CSV, NDJSON or a JSON array as `{ columns, rows, delimiter, index }`.
+// Reads a file of CSV, NDJSON or a JSON array as `{ columns, rows, delimiter, index, notes, doubt }`.
 // Only CSV has a delimiter, and can have an index: the unnamed column in which pandas and R number the rows.
+// `notes` name the cells and rows that were changed or skipped. `doubt` names a cell that could be several rows.
 // A row has its `place` in the file, and either `cells`, which are pairs of a column and a value, or a `problem`.
 
 import { isObject, parse } from '../api/json.js';
@@ -11,12 +12,13 @@ export const EXTENSIONS = '.csv,.tsv,.txt,.json,.ndjson,.jsonl';
 const FILE_BYTES_MAX = 50_000_000;
 const COLUMNS_MAX = 500;
 
-export async function readFile(file) {
+/** `isVerbatim` keeps the blanks and apostrophes of CSV, and `hasPlainQuotes` reads its quotes as text. */
+export async function readFile(file, { isVerbatim = false, hasPlainQuotes = false } = {}) {
   if (file.size > FILE_BYTES_MAX) {
     throw new Error('The console imports files of up to 50 MB. Use defradb client import for this file.');
   }
   const text = decode(await file.arrayBuffer());
-  const read = /^\s*[[{]/.test(text) ? readJson(text) : await readCsv(text);
+  const read = /^\s*[[{]/.test(text) ? readJson(text) : await readCsv(text, isVerbatim, !hasPlainQuotes);
   if (!read.rows.length || read.columns.length > COLUMNS_MAX) {
     throw new Error(read.rows.length ? `The file has more than ${COLUMNS_MAX} columns.` : 'The file has no rows.');
   }
@@ -32,20 +34,39 @@ function decode(bytes) {
 }
 
 function readJson(text) {
-  const rowOf = (place, read) => {
+  const rowOf = (place, json) => {
     try {
-      const value = read();
+      const value = parse(json);
+      requireDistinctNames(json);
       return isObject(value) ? { place, cells: Object.entries(value) } : { place, problem: 'This is not a JSON object.' };
     } catch (error) {
       return { place, problem: error.message.replace(/ at position \d+.*/, '') }; // the position is not that in the file
     }
   };
   const rows = /^\s*\[/.test(text)
-    ? elementsOf(text).map(([line, json], i) => rowOf(`line ${line}, element ${i + 1}`, () => parse(json)))
-    : text.split('\n').flatMap((line, i) => (line.trim() ? [rowOf(`line ${i + 1}`, () => parse(line))] : []));
+    ? elementsOf(text).map(([line, json], i) => rowOf(`line ${line}, element ${i + 1}`, json))
+    : text.split('\n').flatMap((line, i) => (line.trim() ? [rowOf(`line ${i + 1}`, line)] : []));
   const columns = new Set();
   rows.forEach(({ cells }) => cells?.forEach(([name]) => columns.add(name)));
-  return { columns: [...columns], rows };
+  return { columns: [...columns], rows, notes: [] };
+}
+
+/** Throws if an object in valid JSON has a name twice. JSON.parse would keep only the last value. */
+function requireDistinctNames(json) {
+  const objects = [];
+  for (const [token, string, colon] of json.matchAll(/("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|[{}]/g)) {
+    if (token === '{') {
+      objects.push(new Set());
+    } else if (token === '}') {
+      objects.pop();
+    } else if (colon) {
+      const name = JSON.parse(string);
+      if (objects.at(-1).has(name)) {
+        throw new Error(`An object has the field ${string} twice.`);
+      }
+      objects.at(-1).add(name);
+    }
+  }
 }
 
 /** Splits a JSON array into pairs of a line and the text of an element, because the errors of JSON.parse need not have a place. */
@@ -88,12 +109,24 @@ function nameOf(cell, position) {
   return cell.trim() || `column${position + 1}`;
 }
 
-async function readCsv(written) {
+async function readCsv(written, isVerbatim, readsQuotes) {
   await loadLibraries('papaparse.js');
   const delimiter = /^"[^"\n]+"( "[^"\n]+")*\r?\n"[^"\n]*" [^\s,;]/.test(written) ? ' ' : /^[^\r\n]*?([,;\t])/.exec(written)?.[1] ?? ',';
-  const text = lacksFirstName(written, delimiter) ? `""${delimiter}${written}` : written;
+  const text = readsQuotes && lacksFirstName(written, delimiter) ? `""${delimiter}${written}` : written;
   const rows = [];
   let [columns, isFirstUnnamed, start, line] = [null, false, 0, 1];
+  const [changes, emptyPlaces] = [new Map(), []];
+  let doubt = null;
+  const clean = ({ value, isQuoted }, place) => {
+    const bare = isQuoted || isVerbatim ? value : value.replace(/^[ \t]+|(?<![ \t])[ \t]+$/g, '');
+    const cell = isVerbatim ? bare : removeGuards(bare);
+    const removed = [bare !== value && 'Blanks around cells', cell !== bare && 'Apostrophes that guard formulas'];
+    removed.filter((what) => what && !changes.has(what)).forEach((what) => changes.set(what, place));
+    if (isQuoted && looksLikeRows(value, delimiter, columns.length)) {
+      doubt ??= `A quoted cell in ${place} looks like several rows.`;
+    }
+    return isQuoted ? cell : cell || null;
+  };
   const step = ({ data, errors, meta }) => {
     const raw = text.slice(start, meta.cursor);
     const place = `line ${line}`;
@@ -102,6 +135,9 @@ async function readCsv(written) {
       throw new Error(`The file is not valid CSV, at ${place}: ${errors[0].message}.`);
     }
     if (!/[^\r\n]/.test(raw)) {
+      if (raw && columns?.length === 1) {
+        emptyPlaces.push(place);
+      }
       return;
     }
     if (raw.endsWith('\r\n') && meta.linebreak === '\n') {
@@ -116,39 +152,48 @@ async function readCsv(written) {
       rows.push({ place, problem: 'The row repeats the header.' });
     } else {
       try {
-        const cells = cellsOf(data, raw, delimiter);
+        const cells = cellsOf(data, raw, delimiter, readsQuotes).map((cell) => clean(cell, place));
         if (cells.some((cell) => cell !== null)) {
           rows.push({ place, cells: cells.map((cell, i) => [columns[i], cell]) });
+        } else {
+          emptyPlaces.push(place);
         }
       } catch (error) {
         rows.push({ place, problem: error.message });
       }
     }
   };
-  Papa.parse(text, { delimiter, step });
+  Papa.parse(text, { delimiter, step, fastMode: readsQuotes ? undefined : true }); // the fast mode takes quotes for text
   if (columns && new Set(columns).size < columns.length) {
     throw new Error('Two columns have the same name. The first row must name the columns.');
   }
   const firsts = isFirstUnnamed ? rows.filter(({ cells }) => cells).map(({ cells }) => cells[0][1]) : [];
   const hasIndex = isFirstUnnamed && new Set(firsts.filter((cell) => /^\d+$/.test(cell))).size === firsts.length;
-  return { columns, rows, delimiter, index: hasIndex ? columns[0] : null };
+  const notes = [...changes].map(([what, place]) => `${what} are removed, as in ${place}.`);
+  if (emptyPlaces.length) {
+    notes.push(`Rows without any value are skipped (${emptyPlaces.length}), as in ${emptyPlaces[0]}.`);
+  }
+  return { columns, rows, delimiter, index: hasIndex ? columns[0] : null, notes, doubt };
+}
+
+/** Returns whether a cell has the delimiters of a whole row for each line break, as between two stray quotes. */
+function looksLikeRows(cell, delimiter, width) {
+  const expected = (cell.split('\n').length - 1) * (width - 1);
+  return expected > 0 && cell.split(delimiter).length - 1 === expected;
 }
 
 /**
- * An empty cell is null, but `""` is an empty text, and only quotes keep blanks around a text.
+ * Returns each value with whether it has quotes: an empty cell is null, but `""` is an empty text, and only quotes keep blanks around a text.
  * The parser does not say which cells had quotes, so this follows the row's text.
  */
-function cellsOf(values, raw, delimiter) {
+function cellsOf(values, raw, delimiter, readsQuotes) {
   let at = 0;
   return values.map((value) => {
-    const isQuoted = raw[at] === '"';
+    const isQuoted = readsQuotes && raw[at] === '"';
     at = raw.indexOf(delimiter, at + value.length + (isQuoted ? value.split('"').length + 1 : 0)) + 1;
-    if (isQuoted) {
-      return removeGuards(value);
-    }
-    if (/^\s+"|[\r\n]/.test(value)) {
+    if (!isQuoted && (/[\r\n]/.test(value) || (readsQuotes && /^\s+"/.test(value)))) {
       throw new Error('A cell has blanks before its quotes, or a line break without quotes.');
     }
-    return removeGuards(value.replace(/^[ \t]+|(?<![ \t])[ \t]+$/g, '')) || null;
+    return { value, isQuoted };
   });
 }

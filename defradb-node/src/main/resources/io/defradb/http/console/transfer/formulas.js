@@ -6,9 +6,10 @@ const AT_START = `(?='*(?:[\t\r\n]| *${SIGN}))`;
 const INSIDE = `(?='*[ "]*${SIGN})`;
 const UNGUARDED = new RegExp(`^${AT_START}|(?<=[;\t])${INSIDE}`, 'g');
 const GUARDED = new RegExp(`^'${AT_START}|(?<=[;\t])'${INSIDE}`, 'g');
+const NEGATIVE_NUMBER = /^-(0|[1-9]\d*)([.,]\d+)?([eE][-+]?\d+)?$/;
 
 export function addGuards(text) {
-  return text.replace(UNGUARDED, "'");
+  return NEGATIVE_NUMBER.test(text) ? text : text.replace(UNGUARDED, "'");
 }
 
 /** Restores the text that was given to `addGuards`. */

@@ -1,7 +1,7 @@
 // Shows the dialog that imports a file: a preview with the field of each column, then the progress, then the result.
 
 import { openDialog } from '../ui/dialog.js';
-import { button, element, fill, labelled } from '../ui/dom.js';
+import { button, checkbox, element, fill, labelled } from '../ui/dom.js';
 import { clip, count, counted } from '../ui/format.js';
 import { notify } from '../ui/messages.js';
 import { download } from './download.js';
@@ -17,27 +17,40 @@ const collator = new Intl.Collator('en', { numeric: true });
 export function openImport(collection, onChanged, files) {
   const preview = element('div', { class: 'import' });
   const result = element('div', { id: 'result', class: 'import' });
+  const reading = element('div', { class: 'import' });
   let chosen = null;
   const onchange = async () => {
     const [file] = input.files;
     chosen = null;
     fill(preview);
     fill(result);
-    const read = file && (await readFile(file).catch((error) => fill(preview, element('p', { class: 'problem', role: 'alert' }, error.message))));
+    const choices = { isVerbatim: verbatim.firstChild.checked, hasPlainQuotes: quotes.firstChild.checked };
+    const read = file && (await readFile(file, choices).catch((error) => fill(preview, element('p', { class: 'problem', role: 'alert' }, error.message))));
     if (read && file === input.files[0]) {
-      chosen = { rows: read.rows, ...showPreview(preview, collection, read) };
+      chosen = { rows: read.rows, doubt: read.doubt, ...showPreview(preview, collection, read) };
+    }
+    if (file && (!read || read.delimiter) && !reading.firstChild) {
+      fill(reading, verbatim, quotes);
+    } else if (read && !read.delimiter) {
+      fill(reading);
     }
   };
+  const verbatim = checkbox('Keep blanks around cells, and apostrophes before formulas', { id: 'verbatim', onchange });
+  const quotes = checkbox('Read quotes as text', { id: 'quotes', onchange });
   const input = element('input', { type: 'file', required: true, accept: EXTENSIONS, onchange });
   const submit = async (signal) => {
     if (!chosen) {
       throw new Error('Choose a file that can be read.');
     }
-    const { rows, options, showQuestion } = chosen;
+    const { rows, doubt, options, showQuestion } = chosen;
+    if (doubt) {
+      chosen.doubt = null;
+      throw new Error(`${doubt} Nothing was stored. Read quotes as text, or import again if it is one cell.`);
+    }
     const upload = new Upload(collection, options(), () => showResult(result, upload, rows.length));
     const cancel = dialog.querySelector('.cancel');
     cancel.textContent = 'Stop';
-    preview.inert = input.disabled = true;
+    preview.inert = reading.inert = input.disabled = true;
     try {
       await upload.run(rows, signal);
     } catch (error) {
@@ -47,7 +60,7 @@ export function openImport(collection, onChanged, files) {
       throw error;
     } finally {
       cancel.textContent = 'Close';
-      preview.inert = input.disabled = false;
+      preview.inert = reading.inert = input.disabled = false;
       showResult(result, upload, rows.length);
       notify(summary(upload, rows.length));
       onChanged();
@@ -55,7 +68,7 @@ export function openImport(collection, onChanged, files) {
     return upload.rejected.length === 0;
   };
   const hint = 'CSV whose first row names the columns, NDJSON, or a JSON array.';
-  const dialog = openDialog({ title: `Import into ${collection.name}`, content: [labelled('File', input, hint), preview, result], action: 'Import', submit });
+  const dialog = openDialog({ title: `Import into ${collection.name}`, content: [labelled('File', input, hint), preview, reading, result], action: 'Import', submit });
   if (files) {
     input.files = files;
     onchange();

@@ -9,7 +9,7 @@ import { fieldName } from './types.js';
 const SKIP = '-';
 
 /** Returns functions that read the options, and that offer the choices for stored rows. A column without a field of its name needs a choice, so that nothing is lost unnoticed. */
-export function showPreview(host, collection, { columns, rows, delimiter, index }) {
+export function showPreview(host, collection, { columns, rows, delimiter, index, notes: fileNotes }) {
   const writable = collection.fields.filter((field) => !field.isAutomatic);
   const choices = [['', 'choose…'], [SKIP, 'do not import'], ...writable.map(({ name, type }) => [name, `${name} (${type})`])];
   const selects = columns.map((column) => {
@@ -41,7 +41,7 @@ export function showPreview(host, collection, { columns, rows, delimiter, index 
     } catch (error) {
       lines = [error.message];
     }
-    fill(notes, ...lines.map((line) => element('p', {}, clip(line))), hasCodes && codes);
+    fill(notes, ...[...fileNotes, ...lines].map((line) => element('p', {}, clip(line))), hasCodes && codes);
   };
   [...selects, mark].forEach((control) => control?.addEventListener('change', showNotes));
   showNotes();
@@ -65,7 +65,9 @@ export function showPreview(host, collection, { columns, rows, delimiter, index 
       throw new Error('A column that identifies a row must be imported.');
     }
     const [isUpsert, readsCodes] = [Boolean(upsert?.firstChild.checked), codes.firstChild.checked];
-    const indexField = /^(column1|Unnamed0)$/.test(fields.get(index)?.name) ? fields.get(index) : null; // a named field has values, such as years
+    // A named field has values, such as years. So has a column without a 0 or 1, with which pandas and R begin to count.
+    const isCount = /^(column1|Unnamed0)$/.test(fields.get(index)?.name) && rows.some(({ cells }) => /^[01]$/.test(cells?.[0][1]));
+    const indexField = isCount ? fields.get(index) : null;
     const chosen = { fields, indexField, decimalMark: readMark(fields), isUpsert, readsCodes, warnedFields, repeats: repeats.value, match: identifying };
     if (repeats.value === 'append') {
       repeats.value = ''; // a second attempt must not add the rows again without a question

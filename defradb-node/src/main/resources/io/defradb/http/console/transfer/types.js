@@ -1,6 +1,7 @@
 // Proposes a type for a file. Each field gets the narrowest type that keeps all values of its column as they are written.
 
 import { isDate } from '../api/values.js';
+import { withOffset } from './notation.js';
 
 const NUMBER = /^-?(0|[1-9]\d*)([.,]\d+)?$/;
 
@@ -36,7 +37,7 @@ function typeOfCells(cells) {
   if (cells.every((cell) => NUMBER.test(cell))) {
     return typeOfNumbers(cells.map((cell) => cell.replace(',', '.')));
   }
-  return cells.every((cell) => /^(true|false)$/i.test(cell)) ? 'Boolean' : cells.every(isDate) ? 'DateTime' : 'String';
+  return cells.every((cell) => /^(true|false)$/i.test(cell)) ? 'Boolean' : cells.map(withOffset).every(isDate) ? 'DateTime' : 'String';
 }
 
 function typeOfJson(values) {

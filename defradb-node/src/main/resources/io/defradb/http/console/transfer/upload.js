@@ -4,7 +4,7 @@ import { ask } from '../api/http.js';
 import { objectText, parse } from '../api/json.js';
 import { isNumeric, toJson } from '../api/values.js';
 import { checkCodes } from './codes.js';
-import { isCode } from './notation.js';
+import { isCode, withOffset } from './notation.js';
 import { checkLinks, isKey, keyFields, loadRelations, UnknownKey } from './relations.js';
 import { findRepeats, RepeatQuestion } from './repeats.js';
 import { inUtc } from './stored.js';
@@ -104,7 +104,7 @@ export class Upload {
     await this.storeInBatches(updates, 'upsert', signal);
     const { isUpsert, repeats } = this.options;
     const updatesByKey = isUpsert || (repeats === 'update' && this.collection.version.Key);
-    await this.storeInBatches(creations, updatesByKey ? 'upsert' : repeats === 'skip' ? 'skipExisting' : 'skipEqual', signal);
+    await this.storeInBatches(creations, updatesByKey ? 'upsert' : repeats === 'skip' && this.collection.version.Key ? 'skipExisting' : 'skipEqual', signal);
   }
 
   async storeInBatches(documents, mode, signal) {
@@ -140,19 +140,20 @@ export class Upload {
     if (!readsCodes && isCode(field, cell)) {
       throw new Error(`${field.name} would store ${JSON.stringify(cell)} as a number, but it could be a code. Choose a String field, or read codes as numbers.`);
     }
-    if (cell === null || !decimalMark) {
-      return field.type === 'DateTime' && typeof cell === 'string' ? toJson(field, cell) : JSON.stringify(cell);
+    if (cell === null || (!decimalMark && (field.type !== 'DateTime' || typeof cell !== 'string'))) {
+      return JSON.stringify(cell);
     }
-    if (cell === '' && field.type !== 'String' && field.type !== 'Blob') {
+    if (cell === '' && decimalMark && field.type !== 'String' && field.type !== 'Blob') {
       return 'null';
     }
-    if (!isNumeric(field) || decimalMark === '.') {
-      return toJson(field, cell);
+    if (!isNumeric(field)) {
+      return toJson(field, field.type === 'DateTime' ? withOffset(cell) : cell);
     }
-    if (cell.includes('.')) { // it could separate thousands
+    if (decimalMark === ',' && cell.includes('.')) { // it could separate thousands
       throw new Error(`${field.name} has a point in ${JSON.stringify(cell)}, but the decimal mark is a comma.`);
     }
-    return toJson(field, cell.replace(',', '.'));
+    const number = decimalMark === ',' ? cell.replace(',', '.') : cell;
+    return toJson(field, field.type === 'Int' ? number.replace(/(?<=\d)\.0+\s*$/, '') : number); // pandas writes 1.0 in a column with gaps
   }
 
   /** The node stores all documents of a request or none, so a rejected batch is sent again in halves. */

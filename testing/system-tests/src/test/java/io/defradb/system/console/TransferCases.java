@@ -24,7 +24,7 @@ interface TransferCases extends ConsoleCases {
     String type = " { n: Int text: String at: DateTime data: JSON list: [String] ratio: Float }";
     shop().node.addSchema("type From" + format + type + " type To" + format + type);
     List<String> texts =
-        List.of("=1+1", "'=1", "-2", "@a", "a;=b", "\t+c", "", "\"é\",\r\n x ", "'plain");
+        List.of("=1+1", "'=1", "-2+1", "@a", "a;=b", "\t+c", "", "\"é\",\r\n x ", "'plain");
     List<Map<String, Object>> rows = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
       String text = texts.get(i % texts.size());
@@ -42,6 +42,7 @@ interface TransferCases extends ConsoleCases {
     Path file = page().files.resolve("From" + format + "." + format);
     page().eventually(() -> assertThat(file).isNotEmptyFile());
     if (format.equals("csv")) {
+      page().expect("#notice", "cells got an apostrophe");
       assertThat(Files.readString(file))
           .contains(",'=1+1,", ",-9223372036854775808,")
           .doesNotContainPattern("[,;\t]\"?([=+@]|-2)");
@@ -248,6 +249,58 @@ interface TransferCases extends ConsoleCases {
     Path cut = Files.writeString(page().files.resolve("cut.json"), "[\n{},\n{\"text\":\"a\n{}]");
     page().see("dialog [type=file]").sendKeys(cut.toString());
     page().expect("dialog .problem", "from line 3 on");
+  }
+
+  @Test
+  default void givenStrayQuotesBlanksAndEmptyRows_whenImported_thenTheyAreNamedAndCanBeKept()
+      throws Exception {
+    shop().node.addSchema("type Part { k: Int @key s: String }");
+    page().go("documents/Part");
+    submit(
+        Files.writeString(
+            page().files.resolve("parts.csv"),
+            "k,s\n1,\"big\n2,24\"\n3,  pad\n,\n4,'=x\n5,-2.5\n"));
+    page().expect("dialog .problem", "A quoted cell in line 2 looks like several rows");
+    page().expect("#notes", "Blanks around cells are removed, as in line 4");
+    page().expect("#notes", "Rows without any value are skipped (1), as in line 5");
+    page().expect("#notes", "Apostrophes that guard formulas are removed, as in line 6");
+    page().click("#verbatim");
+    page().expect("dialog", "The file has 4 rows");
+    page().click("#quotes");
+    page().expect("dialog", "The file has 5 rows");
+    page().confirm();
+    assertThat(Shop.query(shop().node, "{Part(order:{k:ASC}){s}}").get("Part"))
+        .map(row -> row.get("s").asText())
+        .containsExactly("\"big", "24\"", "  pad", "'=x", "-2.5");
+
+    page().click("#export");
+    page().click("#verbatim");
+    page().confirm();
+    Path export = page().files.resolve("Part.csv");
+    page().eventually(() -> assertThat(export).content().contains(",'=x\n", ",-2.5\n"));
+  }
+
+  @Test
+  default void givenTimesAndIntegersOfPandas_whenImported_thenTheyAreRead() throws Exception {
+    shop().node.addSchema("type Probe { at: DateTime n: Int }");
+    page().go("documents/Probe");
+    choose(
+        Files.writeString(page().files.resolve("probes.csv"), "at,n\n2024-01-05 10:00:00,1.0\n"));
+    page().expect("#notes", "has no time zone, and is read as UTC");
+    page().confirm();
+    assertThat(Shop.query(shop().node, "{Probe{at n}}").at("/Probe/0"))
+        .hasToString("{\"at\":\"2024-01-05T10:00:00Z\",\"n\":1}");
+  }
+
+  @Test
+  default void givenAnObjectWithANameTwice_whenImported_thenItIsRejected() throws Exception {
+    shop().node.addSchema("type Twin { a: JSON }");
+    page().go("documents/Twin");
+    submit(
+        Files.writeString(
+            page().files.resolve("twins.ndjson"), "{\"a\":{\"a\":\"a\"}}\n{\"a\":{},\"a\":2}\n"));
+    page().expect("#result", "1 stored");
+    page().expect("#result .problem", "line 2: An object has the field \"a\" twice");
   }
 
   private void submit(Path file) {
