@@ -12,6 +12,7 @@ import io.defradb.objects.CollectionName;
 import io.defradb.objects.Conflict;
 import io.defradb.objects.Counter;
 import io.defradb.objects.Id;
+import io.defradb.objects.Indexed;
 import io.defradb.objects.TypedCollection;
 import io.defradb.testing.SeedRange;
 import java.nio.charset.StandardCharsets;
@@ -293,5 +294,72 @@ class ObjectConflictsTest {
     trips(1).update(1, it -> it.at("Oslo", "Main"));
 
     assertThat(sync(1, 0)).contains("conflict");
+  }
+
+  @Test
+  void givenEqualAdditions_whenMerged_thenOnlyThoseOfAListAreAConflict() throws Exception {
+    BlockingQueue<Conflict<Trip>> conflicts = new LinkedBlockingQueue<>();
+    trips(0).mergeConflicts(conflicts::add);
+    trips(1).mergeConflicts();
+    Trip base = trips(0).save(new Trip(1, 0));
+    sync(0, 1);
+
+    trips(0).save(new Trip(1, List.of("map", "tea"), Set.of("a"), base.place, base.stops, 0));
+    trips(1)
+        .save(
+            new Trip(1, List.of("map", "tea", "mug"), Set.of("a", "b"), base.place, base.stops, 0));
+
+    assertThat(sync(0, 1)).containsExactly("conflict");
+    sync(0);
+    assertThat(conflicts).singleElement().extracting(Conflict::fields).isEqualTo(List.of("items"));
+  }
+
+  @Test
+  void givenAnExportWithHistory_whenANewDatabaseImportsAndSyncsIt_thenEachIncrementCountsOnce()
+      throws Exception {
+    Path file = folder.resolve("trips.car");
+    trips(0).incrementOrCreate(new Trip(1, 0), Trip::likes, 3);
+    sync(0);
+    trips(0).increment(1, Trip::likes, 1);
+    devices.get(0).exportHistoryTo(file);
+
+    trips(1);
+    devices.get(1).importFrom(file);
+    sync(1);
+
+    assertThat(hub.client().collection(Trip.class).list()).containsExactly(new Trip(1, 4));
+    assertThat(trips(1).list()).containsExactly(new Trip(1, 4));
+  }
+
+  @CollectionName("Trip")
+  record Album(@Id int id, List<String> photos) {}
+
+  @Test
+  void givenValuesOfAFieldThatTheHubLacks_whenAClientAddsIt_thenItReadsThemAtOnce()
+      throws Exception {
+    sync(0);
+    Album album = devices.get(0).collection(Album.class).save(new Album(1, List.of("p1")));
+    try (Sync sync = connect(0)) {
+      await().atMost(WAIT).until(() -> !sync.undelivered().isEmpty());
+    }
+
+    List<Album> read = hub.client().inTransaction(it -> it.collection(Album.class).list());
+
+    assertThat(read).containsExactly(album);
+  }
+
+  record Guest(@Id int id, @Indexed(unique = true) String mail) {}
+
+  @Test
+  void givenEqualValuesOfAUniqueIndex_whenOneArrives_thenTheStatusWarns() throws Exception {
+    hub.client().collection(Guest.class).save(new Guest(1, "m"));
+    var guests = devices.get(0).collection(Guest.class);
+    guests.save(new Guest(2, "m"));
+
+    try (Sync sync = devices.get(0).sync().with(hub.address()).pull(guests).start()) {
+      sync.awaitSynced(WAIT);
+
+      assertThat(sync.status().warnings()).extracting(SyncProblem::cause).contains("unique_index");
+    }
   }
 }

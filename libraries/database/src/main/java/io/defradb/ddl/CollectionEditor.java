@@ -6,6 +6,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.EvictionHistory;
 import io.defradb.db.identity.InitialCounters;
+import io.defradb.db.merge.DeferredChanges;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.ReservedNames;
@@ -71,7 +72,7 @@ public final class CollectionEditor {
 
   private List<CollectionVersion> apply(Transaction transaction, SdlTypes types) {
     Catalog catalog = transaction.catalog();
-
+    List<CollectionVersion> before = catalog.active();
     catalog.atomically(
         () -> {
           var deprecations = new Deprecations(types, catalog);
@@ -82,6 +83,7 @@ public final class CollectionEditor {
             deprecations.store();
           }
         });
+    DeferredChanges.applyToAddedFields(transaction, before);
     types.added().stream()
         .map(draft -> catalog.requireByName(draft.name()))
         .filter(CollectionVersion::isBranchable)
@@ -112,7 +114,7 @@ public final class CollectionEditor {
     ArrayNode patch = TypeExtension.patch(extensions, catalog);
     extensions.forEach(extension -> TypeExtension.protectFields(extension, transaction));
     if (!patch.isEmpty()) {
-      patchSchemas(transaction, patch.toString(), null, true);
+      patch(transaction, patch.toString(), null, true);
     }
     put(catalog, new AddedRelations(all(catalog)).apply(added, extensions, rules(transaction)));
     for (CollectionDraft extension : extensions) {
@@ -273,6 +275,14 @@ public final class CollectionEditor {
    * @throws DefraException INVALID_PATCH, INVALID_SCHEMA
    */
   public boolean patchSchemas(
+      Transaction transaction, String patch, @Nullable String migrationJson, boolean isMadeActive) {
+    List<CollectionVersion> before = transaction.catalog().active();
+    boolean isChanged = patch(transaction, patch, migrationJson, isMadeActive);
+    DeferredChanges.applyToAddedFields(transaction, before);
+    return isChanged;
+  }
+
+  private static boolean patch(
       Transaction transaction, String patch, @Nullable String migrationJson, boolean isMadeActive) {
     Catalog catalog = transaction.catalog();
     var schemaPatch = new SchemaPatch(rules(transaction));

@@ -8,8 +8,11 @@ import io.defradb.db.backup.BackupExport;
 import io.defradb.db.backup.BackupFile;
 import io.defradb.db.backup.BackupImport;
 import io.defradb.db.backup.BackupWarnings;
+import io.defradb.db.backup.HistoryExport;
+import io.defradb.db.backup.HistoryImport;
 import io.defradb.db.backup.LargeImport;
 import io.defradb.db.backup.UnfinishedExports;
+import io.defradb.schema.CollectionVersion;
 import io.defradb.v019.json.GoJsonWording;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,23 +23,42 @@ final class DatabaseBackup {
   private DatabaseBackup() {}
 
   static void export(
-      Path path, UnfinishedExports unfinished, Database database, Principal principal) {
+      Path path,
+      boolean hasHistory,
+      UnfinishedExports unfinished,
+      Database database,
+      Principal principal) {
     try (Transaction transaction = database.begin(true)) {
       var export = new BackupExport(transaction, principal, false);
+      List<CollectionVersion> all = export.collections(List.of());
       new BackupFile(path)
-          .write(out -> export.write(export.collections(List.of()), out), unfinished);
+          .write(
+              out ->
+                  hasHistory
+                      ? new HistoryExport(transaction, principal).write(all, out)
+                      : export.write(all, out),
+              unfinished);
     }
   }
 
   static void restore(Path path, RetryingTransactions transactions, Principal principal) {
     var file = new BackupFile(path);
-    file.requireKind(false);
-    BackupWarnings warnings =
-        file.isSmall()
-            ? transactions.transact(
-                false, transaction -> restoreSmall(file, transaction, principal))
-            : restoreLarge(file, transactions.database(), principal);
-    warnings.report(path);
+    try {
+      BackupWarnings warnings =
+          file.isHistory()
+              ? HistoryImport.read(file, transactions.database(), principal)
+              : restoreValues(file, transactions, principal);
+      warnings.report(path);
+    } catch (IOException failure) {
+      throw file.unreadable(failure);
+    }
+  }
+
+  private static BackupWarnings restoreValues(
+      BackupFile file, RetryingTransactions transactions, Principal principal) {
+    return file.isSmall()
+        ? transactions.transact(false, transaction -> restoreSmall(file, transaction, principal))
+        : restoreLarge(file, transactions.database(), principal);
   }
 
   private static BackupWarnings restoreSmall(

@@ -189,22 +189,38 @@ public final class EmbeddedDatabase extends DatabaseSession implements AutoClose
 
   /**
    * Writes all documents to a JSON file, as of one moment. An existing file is replaced when the
-   * new one is complete. What the file leaves out, such as owners and encryption, is logged.
+   * new one is complete. What the file leaves out, such as owners and encryption, is logged. For a
+   * database that syncs, use {@link #exportHistoryTo}.
    *
    * @throws DefraException if the file cannot be written
    */
   public void exportTo(Path file) {
+    export(file, false);
+  }
+
+  /**
+   * Writes all documents with their commits, like {@link #exportTo}. Peers recognize the imported
+   * commits, so no increment counts twice. The file has the keys of encrypted documents.
+   *
+   * @throws DefraException if the file cannot be written, or if retention has cut a history
+   */
+  public void exportHistoryTo(Path file) {
+    export(file, true);
+  }
+
+  private void export(Path file, boolean hasHistory) {
     open.use(
         () -> {
-          DatabaseBackup.export(file, exports, engine.database(), services().principal());
+          DatabaseBackup.export(
+              file, hasHistory, exports, engine.database(), services().principal());
           return file;
         });
   }
 
   /**
-   * Creates the documents of a file that {@link #exportTo} or a node has written. Their collections
-   * must exist. A failed import changes nothing, unless its error says what is stored. In a file of
-   * more than 8 MiB, documents that exist are skipped.
+   * Creates the documents of a file that {@link #exportTo}, {@link #exportHistoryTo} or a node has
+   * written. Their collections must exist. A failed import changes nothing, unless its error says
+   * what is stored. In a file of more than 8 MiB, documents that exist are skipped.
    *
    * @throws DefraException if the file is invalid, or if one of its documents cannot be created
    * @throws IllegalStateException inside {@link #inTransaction}

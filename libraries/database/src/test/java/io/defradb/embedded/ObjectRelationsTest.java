@@ -7,6 +7,7 @@ import static io.defradb.objects.Filters.not;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import io.defradb.objects.CollectionName;
 import io.defradb.objects.Id;
 import io.defradb.objects.InverseOf;
@@ -136,5 +137,60 @@ public class ObjectRelationsTest extends ObjectStoreTests {
 
     assertThat(graphql("{ Author { books { title } } }")).contains("novel");
     assertThatThrownBy(() -> store.collection(Copying.class)).hasMessageContaining("use ToOne");
+  }
+
+  @Test
+  void givenALinkThatArrivesAfterItsIdWasCreatedAgain_thenBothSidesLoadAndFilterTheNewObject()
+      throws Exception {
+    var books = store.collection(Book.class);
+    var authors = store.collection(Author.class);
+    authors.save(new Author(1, "Ann"));
+    Book novel = books.save(new Book("a", "novel", ToOne.withId(1)));
+    String deleted = novel.author.docId();
+    authors.delete(1);
+    Author anna = authors.save(new Author(1, "Anna"));
+    graphql("mutation { update_Book(input: {author_id: \"" + deleted + "\"}) { id } }");
+    assertThat(graphql("{ Book { author_id } }")).contains(deleted);
+
+    assertThat(books.get("a").orElseThrow().author.get()).contains(anna);
+    assertThat(books.include(Book::author).list().get(0).author.get()).contains(anna);
+    assertThat(anna.books.list()).containsExactly(novel);
+    assertThat(authors.include(Author::books).list().get(0).books.list()).containsExactly(novel);
+    assertThat(books.where(linksTo(Book::author, eq(Author::name, "Anna"))).list())
+        .containsExactly(novel);
+    assertThat(authors.where(hasAny(Author::books, eq(Book::title, "novel"))).list())
+        .containsExactly(anna);
+    books.save(new Book("a", "novel", ToOne.withId(1)));
+    assertThat(graphql("{ Book { author { name } } }")).contains("Anna");
+  }
+
+  @Test
+  void givenAToManyWithOtherObjects_whenSaved_thenItIsRejectedWithTheRemedy() {
+    var books = store.collection(Book.class);
+    var authors = store.collection(Author.class);
+    Author ann = authors.save(new Author(1, "Ann"));
+    authors.save(new Author(2, "Bob"));
+    books.save(new Book("a", "novel", ToOne.withId(1)));
+    var unsaved = new ToMany<>(() -> books, List.of(new Book("b", "saga", null)));
+
+    assertThatThrownBy(() -> authors.update(2, it -> new Author(2, "Bob", ann.books)))
+        .hasMessageContaining("with a ToOne");
+    assertThatThrownBy(() -> authors.save(new Author(3, "Cy", unsaved)))
+        .hasMessageContaining("with a ToOne");
+    authors.save(new Author(1, "Anna", ann.books));
+    assertThat(authors.update(1, it -> new Author(1, "Anne", it.books)).books.list()).hasSize(1);
+  }
+
+  record Review(@Id int id, @JsonAlias("text") String body, ToOne<Author> author) {}
+
+  @Test
+  void givenARenamedPropertyAndALink_whenSaved_thenBothReturn() {
+    var reviews = store.collection(Review.class);
+    Author ann = store.collection(Author.class).save(new Author(1, "Ann"));
+
+    Review saved = reviews.save(new Review(1, "good", ToOne.withId(1)));
+
+    assertThat(reviews.get(1)).contains(saved);
+    assertThat(reviews.get(1).orElseThrow().author.get()).contains(ann);
   }
 }

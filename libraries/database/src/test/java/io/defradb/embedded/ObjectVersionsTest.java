@@ -398,4 +398,37 @@ public class ObjectVersionsTest extends ObjectStoreTests {
         .extracting(OldTask::id)
         .containsExactly(2);
   }
+
+  @CollectionName("Desk")
+  record OldDesk(@Id int id, OldCard left, OldCard right) {}
+
+  @CollectionName("Desk")
+  record NewDesk(@Id int id, NewCard left, NewCard right) {}
+
+  @Test
+  void givenAnOldVersion_whenItSwapsAndMovesObjectsBetweenFields_thenUnknownPropertiesFollow() {
+    var older = store.collection(OldDesk.class);
+    var newer = store.collection(NewDesk.class);
+    var roof = new NewCard("roof", "urgent");
+    var door = new NewCard("door", "later");
+    newer.saveAll(List.of(new NewDesk(1, roof, door), new NewDesk(2, roof, door)));
+
+    older.update(1, it -> new OldDesk(1, it.right, it.left));
+    older.update(2, it -> new OldDesk(2, it.right, new OldCard("wall")));
+
+    assertThat(newer.list())
+        .containsOnly(new NewDesk(1, door, roof), new NewDesk(2, door, new NewCard("wall", null)));
+  }
+
+  @CollectionName("Login")
+  record RenamedLogin(@Id int id, @Counter @JsonAlias("visits") int total) {}
+
+  @Test
+  void givenARenamedCounter_whenIncremented_thenItIsRejected() {
+    store.collection(Login.class).save(new Login(1, null, 10));
+    var renamed = store.collection(RenamedLogin.class);
+
+    assertThatThrownBy(() -> renamed.increment(1, RenamedLogin::total, 1))
+        .hasMessageContaining("@JsonProperty");
+  }
 }

@@ -12,9 +12,18 @@ import org.jspecify.annotations.Nullable;
 public final class ToMany<T> {
   private final Supplier<Query<T>> query;
   private final @Nullable List<T> loaded;
+  private final @Nullable Object owner;
 
-  /** Creates the relation of a stored object. Applications use {@link #empty}. */
+  /** Creates a relation that belongs to no stored object. Applications use {@link #empty}. */
   public ToMany(Supplier<Query<T>> query, @Nullable List<T> loaded) {
+    this(query, loaded, null);
+  }
+
+  /**
+   * Creates the relation of a stored object. {@code owner} identifies the object and its property.
+   */
+  public ToMany(Supplier<Query<T>> query, @Nullable List<T> loaded, @Nullable Object owner) {
+    this.owner = owner;
     this.query = query;
     this.loaded = loaded;
   }
@@ -37,6 +46,11 @@ public final class ToMany<T> {
   /** Returns the objects as a query, which can be filtered, sorted and watched. */
   public Query<T> query() {
     return query.get();
+  }
+
+  /** Returns whether the relation was created for this owner. Applications do not need it. */
+  public boolean belongsTo(Object owner) {
+    return owner.equals(this.owner);
   }
 
   /** An application's mapper writes the included objects, or null. */

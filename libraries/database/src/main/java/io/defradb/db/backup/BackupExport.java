@@ -141,6 +141,7 @@ public final class BackupExport {
         String newId = newIds.rewrite(document.docId(), fields, values).text();
         hasNewIds |= !newId.equals(document.docId().text());
         omissions.noteLinks(fields, outwardKeys, values);
+        omissions.warnings().noteCounters(collection, values);
         values.put(DOC_ID, new Value.Text(document.docId().text()));
         values.put(DOC_ID_NEW, new Value.Text(newId));
         writeDocument(values, out);

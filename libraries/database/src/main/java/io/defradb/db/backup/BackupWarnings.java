@@ -1,6 +1,8 @@
 package io.defradb.db.backup;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.identity.InitialCounters;
+import io.defradb.document.Value;
 import io.defradb.logging.Loggers;
 import io.defradb.schema.CollectionVersion;
 import java.nio.file.Path;
@@ -44,6 +46,10 @@ public final class BackupWarnings {
     LINKED(
         "changed documents get new DocIDs on import, so the links %s, which are not in this file,"
             + " can be lost. Export related collections into one file, or use --history"),
+    COUNTERS(
+        "the file has only the totals of the counters %s. If the importing database syncs with a"
+            + " peer that has the same documents, their increments count twice. Fill it by the sync"
+            + " alone, or export with the history (--history, exportHistoryTo)"),
     LINK_TARGETS("the links %s lead into collections that are not in this file: back them up, too"),
     NEW_OWNER(
         "owners and relationships were not restored: new documents in %s belong to the importing"
@@ -79,6 +85,13 @@ public final class BackupWarnings {
     if (collection.policy() != null) {
       add(importer.isAnonymous() ? Kind.NO_OWNER : Kind.NEW_OWNER, collection.name());
     }
+  }
+
+  /** Notes the counters of a document that is exported or imported without its history. */
+  void noteCounters(CollectionVersion collection, Map<String, Value> values) {
+    InitialCounters.among(collection, values)
+        .keySet()
+        .forEach(field -> add(Kind.COUNTERS, collection.name() + "." + field));
   }
 
   /** Notes a part of the schema, such as a lens, that the types of an export lack. */

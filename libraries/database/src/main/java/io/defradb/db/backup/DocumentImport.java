@@ -79,8 +79,10 @@ final class DocumentImport {
     BackupFields fields = fields(document);
     if (!isErased(fields, document.formerId()) && !isErased(fields, document.newId())) {
       try {
-        boolean isNew = create(document, fields);
+        Map<String, Value> values = values(document, fields);
+        boolean isNew = create(document, fields, values);
         if (isNew) {
+          warnings.noteCounters(fields.collection(), values);
           warnings.noteCreated(fields.collection(), principal);
         }
         return isNew;
@@ -99,8 +101,8 @@ final class DocumentImport {
         && transaction.markers().erasedAt(fields.collection().collectionId(), docId).isPresent();
   }
 
-  private boolean create(BackupDocument document, BackupFields fields) throws IOException {
-    Map<String, Value> values = values(document, fields);
+  private boolean create(BackupDocument document, BackupFields fields, Map<String, Value> values)
+      throws IOException {
     if (fields.collection().identity().hasKey()) {
       return createByKey(document, fields, values);
     }

@@ -6,6 +6,7 @@ import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
@@ -19,11 +20,43 @@ import org.jspecify.annotations.Nullable;
 public final class DeferredChanges {
   private static final int DOCUMENTS_AT_ONCE = 100;
 
+  /** Limits the documents of one field that the transaction of a schema change updates. */
+  private static final int DOCUMENTS_WITH_SCHEMA = 1_000;
+
   private final Database database;
   private long doneFor;
 
   public DeferredChanges(Database database) {
     this.database = database;
+  }
+
+  /**
+   * Applies the changes of the fields that a transaction has added, so that nobody sees these
+   * fields without their values. Documents beyond a limit are left to {@link #apply}.
+   *
+   * @param before the active collections before the fields were added
+   */
+  public static void applyToAddedFields(Transaction transaction, List<CollectionVersion> before) {
+    for (CollectionVersion former : before) {
+      CollectionVersion current =
+          transaction.catalog().activeById(former.collectionId()).orElse(former);
+      for (CollectionField field : current.fields()) {
+        if (former.indexOf(field.name()) < 0
+            && transaction.merger().applyLate(current, field.name(), null, DOCUMENTS_WITH_SCHEMA)
+                != null) {
+          transaction.afterCommit(() -> warnOfRest(current, field));
+        }
+      }
+    }
+  }
+
+  private static void warnOfRest(CollectionVersion collection, CollectionField field) {
+    Loggers.get("db")
+        .atWarn()
+        .addKeyValue("Collection", collection.name())
+        .addKeyValue("Field", field.name())
+        .log(
+            "Peers have sent many values of the new field, which appear in the background. A write before that is a conflict");
   }
 
   /**

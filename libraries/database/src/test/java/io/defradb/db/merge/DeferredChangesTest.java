@@ -39,6 +39,14 @@ class DeferredChangesTest {
     }
   }
 
+  /** Adds the fields in the way of a sync, which leaves their values to the background. */
+  private void takeOverFields() {
+    try (Transaction transaction = last.database().begin(false)) {
+      new CollectionEditor().takeOver(transaction, first.database().read(it -> it.catalog().all()));
+      transaction.commit();
+    }
+  }
+
   private static void sync(Replica from, Replica to) {
     from.tips().forEach((cid, collection) -> to.merge(collection, cid, from.below(cid)));
   }
@@ -65,7 +73,7 @@ class DeferredChangesTest {
     written();
     var late = new DeferredChanges(last.database());
     late.apply();
-    patch(last);
+    takeOverFields();
     late.apply();
     requireEqual();
     List<LogEntry> log = last.log(0);
@@ -80,7 +88,7 @@ class DeferredChangesTest {
   @Test
   void givenTheFieldsWrittenHereMeanwhile_whenLateChangesAreApplied_thenNothingIsLostOrDoubled() {
     DocId docId = written();
-    patch(last);
+    takeOverFields();
     last.update("User", docId, "{\"count\":1,\"more\":\"z\",\"sum\":0.4}");
     sync(last, first);
     first.update("User", docId, "{\"count\":10,\"sum\":0.7}");
@@ -90,6 +98,13 @@ class DeferredChangesTest {
     JsonNode document = last.state().get("User").iterator().next();
     assertThat(document.get("count").asLong()).isEqualTo(23);
     assertThat(document.get("more").asText()).isEqualTo("y");
+  }
+
+  @Test
+  void givenChangesOfFieldsThatAreNotHere_whenTheyAreAdded_thenTheValuesShowAtOnce() {
+    written();
+    patch(last);
+    requireEqual();
   }
 
   @Test

@@ -30,8 +30,12 @@ final class CommitGraph {
   private final String docId;
   private final Map<String, Commit> commits = new HashMap<>();
 
-  /** A commit of the document, or of one field. */
-  record Commit(String cid, long height, List<String> parents, List<String> fields) {
+  /**
+   * A commit of the document, or of one field.
+   *
+   * @param fields the CID of the commit of each field that it writes
+   */
+  record Commit(String cid, long height, List<String> parents, Map<String, String> fields) {
     static final Comparator<Commit> NEWEST_FIRST =
         Comparator.comparingLong(Commit::height).reversed().thenComparing(Commit::cid);
   }
@@ -103,12 +107,12 @@ final class CommitGraph {
 
   private Commit add(Map<?, ?> json) {
     List<String> parents = new ArrayList<>();
-    List<String> fields = new ArrayList<>();
+    Map<String, String> fields = new TreeMap<>();
     for (Map<?, ?> link : Requests.objects(json, "links")) {
       if ("_head".equals(link.get("name"))) {
         parents.add(String.valueOf(link.get("cid")));
       } else {
-        fields.add(String.valueOf(link.get("name")));
+        fields.put(String.valueOf(link.get("name")), String.valueOf(link.get("cid")));
       }
     }
     return commits.computeIfAbsent(

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Merges the concurrent versions of a field. The result depends only on the field's commits, so
@@ -85,6 +86,46 @@ record ConflictMerger(DocumentStore store, ObjectLoader<?> loader) {
       }
       return current;
     }
+  }
+
+  /**
+   * Returns whether two commits of a document have added equal elements to a list in a field, so
+   * that the merge has only one of them. The class decides what is a list and what is a set.
+   */
+  boolean unitesElements(Row row, String field, CommitGraph graph, String keptCid, String lostCid) {
+    FieldKind kind = loader.fields(store).get(field);
+    if (kind == null || (kind != FieldKind.JSON && !kind.isArray())) {
+      return false;
+    }
+    try {
+      String keptField = graph.get(keptCid).fields().get(field);
+      String lostField = graph.get(lostCid).fields().get(field);
+      if (keptField == null || lostField == null) {
+        return false;
+      }
+      List<Commit> kept = List.of(graph.get(keptField));
+      Commit lost = graph.get(lostField);
+      var versions = new Versions(graph, kind, new HashMap<>());
+      Value ancestor = versions.merge(graph.ancestors(kept, lost), 0);
+      Value winner = versions.merge(kept, 0);
+      Value loser = versions.merge(List.of(lost), 0);
+      Value united = new ThreeWayMerge().of(ancestor, winner, loser);
+      Value complete = ThreeWayMerge.keepingEqualAdditions().of(ancestor, winner, loser);
+      return !united.equals(complete)
+          && !seen(loader, row, field, united).equals(seen(loader, row, field, complete));
+    } catch (IncompleteException unknown) {
+      return true;
+    }
+  }
+
+  /** Returns a field's value after the class has read and written it; empty if it is rejected. */
+  private <T> List<Value> seen(ObjectLoader<T> loader, Row row, String field, Value value) {
+    String property = loader.mapping.absent().aliases().getOrDefault(field, field);
+    Map<String, Value> values = new HashMap<>(Map.of(field, value));
+    values.put(property, value);
+    return loader.load(store, List.of(row.with(values)), Set.of(), unreadable -> {}).stream()
+        .map(it -> loader.mapping.encode(it.object()).getOrDefault(property, Value.NULL))
+        .toList();
   }
 
   /** Returns the former name of a property if its value is read from that field. */

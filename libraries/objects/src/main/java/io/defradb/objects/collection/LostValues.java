@@ -70,7 +70,7 @@ final class LostValues<T> {
   Optional<Conflict<T>> ofDeletion(List<Commit> heads) {
     List<Loss> losses =
         heads.stream()
-            .flatMap(head -> head.fields().stream())
+            .flatMap(head -> head.fields().keySet().stream())
             .filter(kinds::containsKey)
             .distinct()
             .map(
@@ -141,7 +141,10 @@ final class LostValues<T> {
                                     current,
                                     loss.value)
                                 && isShown(row, loss))
-                    .isPresent()));
+                    .isPresent()))
+        && !(isMerged
+            && new ConflictMerger(store, loader)
+                .unitesElements(kept, loss.field, graph, loss.keptCid, loss.lostCid));
   }
 
   /**

@@ -176,6 +176,7 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
     Retries.transact(
         store,
         transaction -> {
+          loader.fields(transaction); // rejects a renamed counter
           Row row = find.apply(transaction, Map.of(field.name(), field.kind()));
           requireRange(field, row, increment);
           transaction.update(name(), row.docId(), Map.of(field.name(), increment));

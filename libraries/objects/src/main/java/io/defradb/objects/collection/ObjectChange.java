@@ -3,6 +3,7 @@ package io.defradb.objects.collection;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.logging.Loggers;
 import io.defradb.objects.ToOne;
 import io.defradb.objects.mapping.ClassMapping;
 import io.defradb.objects.mapping.MappedField;
@@ -17,18 +18,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
 
 /**
  * Derives the values to write from a stored object and its new state. Whatever the class has not
  * changed stays as it is stored.
  */
 final class ObjectChange<T> {
+  private static final Logger LOG = Loggers.get("objects");
+
   private final DocumentStore store;
   private final ObjectLoader<T> loader;
   private final ClassMapping<T> mapping;
   private final Loaded<T> stored;
   private final Map<String, Value> seen;
   private final Map<String, Optional<Object>> seenLinks = new HashMap<>();
+
+  /** The fields whose doubtful change was logged. */
+  private final Set<String> guessedFields = new HashSet<>();
 
   /** Records the state of the stored object, which the application may then change in place. */
   ObjectChange(DocumentStore store, ObjectLoader<T> loader, Loaded<T> stored) {
@@ -71,6 +78,17 @@ final class ObjectChange<T> {
                 .value(link.linkField())
                 .equals(
                     Value.text(read.docId().isEmpty() ? String.valueOf(read.id()) : read.docId())));
+  }
+
+  /**
+   * Returns whether an object names an ID anew, whose stored link leads to a deleted predecessor.
+   */
+  boolean renewsLink(MappedRelation link, T object) {
+    return link.property().valueIn(object) instanceof ToOne<?> given
+        && given.docId().isEmpty()
+        && seenLinks.getOrDefault(link.name(), Optional.empty()).orElse(null)
+            instanceof ToOne<?> read
+        && !stored.value(link.linkField()).equals(Value.text(read.docId()));
   }
 
   /** Returns the new values of the changed fields, without links. Counters are totals. */
@@ -162,14 +180,14 @@ final class ObjectChange<T> {
                   stored.value(field).isNull() ? seen(field) : stored.value(field),
                   seen(field),
                   changed);
-          if (parts.hasGuessed()) {
-            mapping.warnOnce(
-                "The elements of "
-                    + mapping.name()
-                    + "."
-                    + field
-                    + " have properties of another version, which may now be on the wrong element."
-                    + " Give the elements a property named id");
+          if (parts.hasGuessed() && guessedFields.add(field)) {
+            LOG.atWarn()
+                .addKeyValue("Collection", mapping.name())
+                .addKeyValue("DocID", stored.row().docId())
+                .addKeyValue("Field", field)
+                .log(
+                    "Nested objects have properties of another version, which may now be on the wrong object."
+                        + " Give the objects a property named id");
           }
           return kept;
         };

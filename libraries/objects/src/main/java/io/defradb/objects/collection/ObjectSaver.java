@@ -107,6 +107,7 @@ final class ObjectSaver<T> {
   private Draft<T> draft(T object) {
     Map<String, Value> values = mapping.encode(object);
     mapping.requireReadBack(object, values);
+    loader.relations.requireOwnLists(object, values);
     return generateId(values)
         ? new Draft<>(mapping.withId(object, values), values, true)
         : new Draft<>(object, values, mapping.ids().isEmpty());
@@ -252,6 +253,7 @@ final class ObjectSaver<T> {
     T changed = function.apply(stored.object());
     Map<String, Value> values = mapping.encode(changed);
     mapping.requireReadBack(changed, values);
+    loader.relations.requireOwnLists(changed, values);
     Map<String, Value> changes =
         withAliases(changes(store, change, changed, values), loader.fields(store));
     for (MappedField counter : counters) {
@@ -271,7 +273,7 @@ final class ObjectSaver<T> {
       DocumentStore store, ObjectChange<T> change, T object, Map<String, Value> values) {
     Map<String, Value> changes = change.to(object, values);
     mapping.links().stream()
-        .filter(link -> !change.hasSameLink(link, object))
+        .filter(link -> !change.hasSameLink(link, object) || change.renewsLink(link, object))
         .forEach(link -> changes.put(link.linkField(), target(store, link, object)));
     return changes;
   }
@@ -287,6 +289,12 @@ final class ObjectSaver<T> {
               FieldKind kind = kinds.get(field);
               if (value != null && kind != null && kind.asStored() == kinds.get(alias)) {
                 values.put(alias, value);
+              } else if (value != null && !value.isNull()) {
+                mapping.warnOnce(
+                    ("%s.%s is saved without its former name %s, because the type in this database has no"
+                            + " such field of the same kind. Earlier versions do not get the value."
+                            + " Keep the name with @JsonProperty instead of @JsonAlias")
+                        .formatted(mapping.name(), field, alias));
               }
             });
     return values;

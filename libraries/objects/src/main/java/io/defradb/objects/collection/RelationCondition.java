@@ -91,15 +91,38 @@ record RelationCondition<T>(
       return among(
           relation.linkField(),
           row -> Relations.linkIn(row, relation),
-          found.map(Row::docId).collect(Collectors.toSet()),
+          withPredecessors(target, found.map(Row::docId).toList()),
           false);
     }
     MappedRelation back = loader.relations.inverse(relation);
     return among(
         "_docID",
         row -> Optional.of(row.docId()),
-        found.flatMap(row -> Relations.linkIn(row, back).stream()).collect(Collectors.toSet()),
+        withSuccessors(
+            found.flatMap(row -> Relations.linkIn(row, back).stream()).collect(Collectors.toSet())),
         false);
+  }
+
+  private Set<String> withPredecessors(ObjectLoader<?> target, List<String> docIds) {
+    return store == null
+        ? Set.of()
+        : new RecreatedObjects(store, target.mapping).withPredecessors(docIds).keySet();
+  }
+
+  private Set<String> withSuccessors(Set<String> linked) {
+    if (store == null) {
+      return linked;
+    }
+    Set<String> missing = new HashSet<>(linked);
+    new Requests(store)
+        .byDocIds(loader.mapping.name(), Map.of(), linked)
+        .forEach(row -> missing.remove(row.docId()));
+    Set<String> all = new HashSet<>(linked);
+    new RecreatedObjects(store, loader.mapping)
+        .successors(missing, Map.of())
+        .values()
+        .forEach(row -> all.add(row.docId()));
+    return all;
   }
 
   private Condition<T> among(

@@ -3,13 +3,13 @@ package io.defradb.objects.collection;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.objects.Filter;
 import io.defradb.objects.Property;
 import io.defradb.objects.Query;
 import io.defradb.objects.ToMany;
 import io.defradb.objects.ToOne;
 import io.defradb.objects.mapping.ClassMapping;
-import io.defradb.objects.mapping.MappedField;
 import io.defradb.objects.mapping.MappedRelation;
 import io.defradb.objects.spi.DocumentStore;
 import io.defradb.objects.spi.Row;
@@ -54,6 +54,32 @@ record Relations(
         .collect(Collectors.joining(","));
   }
 
+  /** Rejects a {@link ToMany} with objects that a save would not link to its object. */
+  void requireOwnLists(Object object, Map<String, Value> values) {
+    for (MappedRelation relation : mapping.relations()) {
+      if (relation.property().valueIn(object) instanceof ToMany<?> many
+          && !many.belongsTo(ownerOf(relation, values))
+          && !many.list().isEmpty()) {
+        throw new DefraException(
+            ErrorCode.INVALID_VALUE,
+            "a ToMany stores nothing, so it cannot take other objects; pass ToMany.empty(), and"
+                + " save each of them with a ToOne to this object",
+            "Collection",
+            mapping.name(),
+            "Field",
+            relation.name());
+      }
+    }
+  }
+
+  /** Returns what identifies the {@link ToMany} of a document, in every version of its class. */
+  private Object ownerOf(MappedRelation relation, Map<String, Value> values) {
+    return List.of(
+        target(relation).mapping.name(),
+        inverse(relation).linkField(),
+        Objects.requireNonNull(loaders.get(mapping.type())).keyIn(values));
+  }
+
   /** Returns the DocID that a link names; empty if no object has its ID. */
   Optional<String> docId(DocumentStore store, MappedRelation relation, ToOne<?> link) {
     Object id = link.id();
@@ -63,13 +89,18 @@ record Relations(
   }
 
   /**
-   * Returns the DocID that a link names, or else the DocIDs of the deleted objects with its ID,
-   * because links to them stay.
+   * Returns the DocID that a link names, and the DocIDs of the deleted objects with its ID, because
+   * links to them stay.
    */
   List<String> docIdsWithDeleted(DocumentStore store, MappedRelation relation, ToOne<?> link) {
     ObjectLoader<?> target = target(relation);
     return docId(store, relation, link)
-        .map(List::of)
+        .map(
+            it ->
+                List.copyOf(
+                    new RecreatedObjects(store, target.mapping)
+                        .withPredecessors(List.of(it))
+                        .keySet()))
         .orElseGet(
             () ->
                 Row.select(
@@ -127,34 +158,31 @@ record Relations(
       boolean isIncluded,
       Consumer<DefraException> onUnreadable) {
     void addLinks(List<Row> rows, List<Values> all) {
-      Map<String, FieldKind> fields =
-          isIncluded
-              ? target.fields(store)
-              : target.mapping.ids().stream()
-                  .collect(Collectors.toMap(MappedField::name, MappedField::kind));
-      List<Row> linked =
-          new Requests(store)
-              .byDocIds(
-                  target.mapping.name(),
-                  fields,
-                  rows.stream()
-                      .flatMap(row -> linkIn(row, relation).stream())
-                      .collect(Collectors.toSet()));
-      Map<String, Row> byDocId = linked.stream().collect(Collectors.toMap(Row::docId, row -> row));
-      Map<String, R> objects =
-          load(linked).collect(Collectors.toMap(it -> it.row().docId(), Loaded::object));
+      var recreated = new RecreatedObjects(store, target.mapping);
+      Map<String, FieldKind> fields = isIncluded ? target.fields(store) : recreated.idFields();
+      Set<String> docIds =
+          rows.stream().flatMap(row -> linkIn(row, relation).stream()).collect(Collectors.toSet());
+      Map<String, Row> byDocId = new HashMap<>();
+      new Requests(store)
+          .byDocIds(target.mapping.name(), fields, docIds)
+          .forEach(row -> byDocId.put(row.docId(), row));
+      byDocId.putAll(
+          recreated.successors(
+              docIds.stream().filter(it -> !byDocId.containsKey(it)).toList(), fields));
+      Map<String, R> objects = new HashMap<>();
+      load(List.copyOf(byDocId.values())).forEach(it -> objects.put(it.row().docId(), it.object()));
       for (int i = 0; i < rows.size(); i++) {
         Optional<String> link = linkIn(rows.get(i), relation);
         link.map(byDocId::get).ifPresent(all.get(i).sources()::add);
         all.get(i)
             .properties()
-            .put(
-                relation.name(),
-                link.map(docId -> toOne(docId, byDocId.get(docId), objects.get(docId))));
+            .put(relation.name(), link.map(docId -> toOne(docId, byDocId.get(docId), objects)));
       }
     }
 
-    private ToOne<R> toOne(String docId, @Nullable Row linked, @Nullable R included) {
+    private ToOne<R> toOne(String stored, @Nullable Row linked, Map<String, R> objects) {
+      String docId = linked == null ? stored : linked.docId();
+      R included = objects.get(docId);
       List<Object> id = linked == null ? List.of() : idIn(linked, target.mapping);
       DocumentStore home = owner.home;
       if (id.size() < target.mapping.ids().size()) {
@@ -179,22 +207,25 @@ record Relations(
     void addLists(List<Row> rows, List<Values> all) {
       MappedRelation back = owner.inverse(relation);
       List<Row> linking = new ArrayList<>();
-      if (isIncluded) {
-        Requests.parts(rows)
-            .forEach(
-                part ->
-                    linking.addAll(
-                        Row.select(
-                            store,
-                            target.mapping.name(),
-                            target.fields(store),
-                            Map.of(
-                                back.linkField(),
-                                Map.of("_in", part.stream().map(Row::docId).toList())),
-                            "")));
+      Map<String, String> owners =
+          isIncluded
+              ? new RecreatedObjects(store, owner.mapping)
+                  .withPredecessors(rows.stream().map(Row::docId).toList())
+              : Map.of();
+      for (List<String> part : Requests.parts(owners.keySet())) {
+        linking.addAll(
+            Row.select(
+                store,
+                target.mapping.name(),
+                target.fields(store),
+                Map.of(back.linkField(), Map.of("_in", part)),
+                ""));
       }
       Map<String, List<Loaded<R>>> byOwner =
-          load(linking).collect(Collectors.groupingBy(it -> linkIn(it.row(), back).orElseThrow()));
+          load(linking)
+              .collect(
+                  Collectors.groupingBy(
+                      it -> linkIn(it.row(), back).map(owners::get).orElseThrow()));
       for (int i = 0; i < rows.size(); i++) {
         Row row = rows.get(i);
         List<Loaded<R>> own = byOwner.getOrDefault(row.docId(), List.of());
@@ -206,7 +237,8 @@ record Relations(
                 Optional.of(
                     new ToMany<>(
                         () -> linkingTo(row, back),
-                        isIncluded ? own.stream().map(Loaded::object).toList() : null)));
+                        isIncluded ? own.stream().map(Loaded::object).toList() : null,
+                        owner.ownerOf(relation, row.values()))));
       }
     }
 

@@ -74,7 +74,9 @@ final class AliasReading extends BeanDeserializerModifier {
           name != null;
           name = tokens.nextFieldName()) {
         tokens.nextToken();
-        values.put(name, context.bufferAsCopyOfValue(tokens));
+        TokenBuffer value = context.bufferForInputBuffering(tokens);
+        copyValue(tokens, value);
+        values.put(name, value);
       }
       aliases.forEach(
           (alias, name) -> {
@@ -86,10 +88,19 @@ final class AliasReading extends BeanDeserializerModifier {
         object.writeStartObject();
         for (Map.Entry<String, TokenBuffer> value : values.entrySet()) {
           object.writeFieldName(value.getKey());
-          object.append(value.getValue());
+          copyValue(value.getValue().asParserOnFirstToken(), object);
         }
         object.writeEndObject();
         return super.deserialize(object.asParserOnFirstToken(), context);
+      }
+    }
+
+    /** Passes a relation on as it is, because Jackson's copy would serialize it. */
+    private static void copyValue(JsonParser from, TokenBuffer to) throws IOException {
+      if (from.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)) {
+        to.writeEmbeddedObject(from.getEmbeddedObject());
+      } else {
+        to.copyCurrentStructure(from);
       }
     }
   }

@@ -186,6 +186,14 @@ final class RoundTrip {
           : new Difference(
               "another value would be read; check its format, serializer and setter, or mark it @JsonIgnore");
     }
+    if (!outer.isEmpty() && !shape.aliases().isEmpty()) {
+      warn(
+          "New nested objects of "
+              + read.getClass().getName()
+              + " lack the former names "
+              + shape.aliases().keySet()
+              + ", so earlier versions read no value there. Keep these names with @JsonProperty instead of @JsonAlias");
+    }
     if (!outer.add(saved)) {
       return null;
     }

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  */
 public final class TypeText {
   /** The field by which the database lets a deleted ID be used again. */
-  static final String GENERATION = "generation";
+  public static final String GENERATION = "generation";
 
   /** The field that keeps equal objects of a class without an ID apart. */
   public static final String GENERATED_ID = "generatedId";

@@ -22,7 +22,22 @@ public final class ThreeWayMerge {
   private static final Set<String> TYPE_PROPERTIES =
       Set.of("@type", "@class", "@c", "type", "kind");
 
+  private final boolean unitesEqualAdditions;
   private boolean hasDropped;
+
+  /** Creates the merge of all devices, in which an element that both sides have added is one. */
+  public ThreeWayMerge() {
+    this(true);
+  }
+
+  private ThreeWayMerge(boolean unitesEqualAdditions) {
+    this.unitesEqualAdditions = unitesEqualAdditions;
+  }
+
+  /** Returns a merge that keeps an element without an ID twice if both sides have added it. */
+  public static ThreeWayMerge keepingEqualAdditions() {
+    return new ThreeWayMerge(false);
+  }
 
   /** Returns whether a value has every change that another value has made to their ancestor. */
   public static boolean includes(Value ancestor, Value current, Value other) {
@@ -134,6 +149,7 @@ public final class ThreeWayMerge {
     Map<Value, Deque<Integer>> twins = new HashMap<>();
     IntStream.range(0, kept.size())
         .filter(j -> won.origin(j) == ElementMatch.NONE)
+        .filter(j -> unitesEqualAdditions || ElementMatch.id(kept.get(j)).isPresent())
         .forEach(
             j -> twins.computeIfAbsent(identity(kept.get(j)), any -> new ArrayDeque<>()).add(j));
     Map<Integer, List<Value>> additions = new HashMap<>();

@@ -37,7 +37,11 @@ public final class UnknownParts {
   /** The removed elements with unknown parts that may have become other elements. */
   private final Set<Value> doubtful = new HashSet<>();
 
+  private final List<OtherField> otherFields = new ArrayList<>();
+
   private boolean hasGuessed;
+
+  private record OtherField(Value stored, Value seen, Value changed) {}
 
   /**
    * Prepares a change.
@@ -56,15 +60,23 @@ public final class UnknownParts {
   }
 
   /**
-   * Notes the objects that leave another field, because they may move to the field of {@link
+   * Notes the change of another field, because objects may move between it and the field of {@link
    * #keep}.
    */
   public void noteOtherField(Value stored, Value seen, Value changed) {
-    if (!stored.isNull() && !seen.equals(changed) && !stored.equals(seen)) {
-      var other = new UnknownParts(any -> true, renamedFrom, typeProperties);
-      other.apply(stored, seen, changed);
-      elsewhere.putAll(other.displaced);
+    if (!seen.equals(changed)) {
+      var field = new OtherField(stored.isNull() ? seen : stored, seen, changed);
+      otherFields.add(field);
+      elsewhere.putAll(applyTo(field).displaced);
     }
+  }
+
+  /** Follows the change of another field, to which the objects displaced so far may move. */
+  private UnknownParts applyTo(OtherField field) {
+    var other = new UnknownParts(any -> true, renamedFrom, typeProperties);
+    other.elsewhere.putAll(displaced);
+    other.apply(field.stored, field.seen, field.changed);
+    return other;
   }
 
   /**
@@ -78,6 +90,8 @@ public final class UnknownParts {
       return changed;
     }
     apply(stored, seen, changed); // finds the displaced objects
+    otherFields.forEach(
+        field -> applyTo(field).moved.stream().filter(displaced::containsKey).forEach(moved::add));
     apply(stored, seen, changed); // finds those that have moved
     Value result = apply(stored, seen, changed);
     if (!moved.containsAll(doubtful)) {
@@ -120,9 +134,14 @@ public final class UnknownParts {
       return stored;
     }
     noteDisplaced(stored, seen);
+    if (ElementMatch.areDistinct(seen, changed, typeProperties)) {
+      return arrive(changed);
+    }
     if (displaced.containsKey(changed)
-        || (moved.contains(seen) && Likeness.of(seen, changed).same() == 0)
-        || ElementMatch.areDistinct(seen, changed, typeProperties)) {
+        || elsewhere.containsKey(changed)
+        || (moved.contains(seen) && Likeness.of(seen, changed).same() == 0)) {
+      // An edit of one value can look like the arrival of another object.
+      hasGuessed |= Likeness.of(seen, changed).different() == 1 && hasUnknown(stored, seen);
       return arrive(changed);
     }
     if (stored instanceof Value.Fields all

@@ -106,8 +106,8 @@ final class Findings {
     if (part.isAccepted() || part.isListed()) {
       return "the peer does not " + (part.isAccepted() ? "push" : "pull") + " the collection";
     }
-    return "the peer lacks this type, or does not sync it. On a node, run `defradb client schema"
-        + " pull -c "
+    return "the peer lacks this type, defines it differently, or does not sync it. Compare the kinds"
+        + " of its fields. On a node that lacks it, run `defradb client schema pull -c "
         + name
         + " "
         + context.links().host().id()

@@ -8,6 +8,8 @@ import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.replication.Problem;
+import io.defradb.replication.Warning;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -161,6 +163,17 @@ public abstract class SyncDriver implements AutoCloseable {
                     entry.collection(),
                     entry.count() == 1 ? String.join("", entry.samples()) : "",
                     entry.text()));
+      }
+    }
+    for (Warning received : services.warnings()) {
+      if (received.cause().equals(Problem.Cause.UNIQUE_INDEX.label())) {
+        warnings.add(
+            new SyncProblem(
+                services.host().id().toString(),
+                received.cause(),
+                received.collection(),
+                received.count() == 1 ? String.join("", received.samples()) : "",
+                received.text()));
       }
     }
     warnings.addAll(

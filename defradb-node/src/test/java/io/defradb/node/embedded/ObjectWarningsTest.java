@@ -1,0 +1,101 @@
+package io.defradb.node.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.fasterxml.jackson.annotation.JsonAlias;
+import io.defradb.embedded.EmbeddedDatabase;
+import io.defradb.objects.CollectionName;
+import io.defradb.objects.Counter;
+import io.defradb.objects.Id;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+/** The log tells of writes that another version or a peer may read differently. */
+class ObjectWarningsTest {
+  private final Logger log = (Logger) LoggerFactory.getLogger("io.defradb");
+  private final ListAppender<ILoggingEvent> events = new ListAppender<>();
+  private final EmbeddedDatabase database = EmbeddedDatabase.builder().open();
+
+  @BeforeEach
+  void listen() {
+    events.start();
+    log.addAppender(events);
+  }
+
+  @AfterEach
+  void close() {
+    log.detachAppender(events);
+    database.close();
+  }
+
+  private List<String> logged(String text) {
+    return List.copyOf(events.list).stream()
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(it -> it.contains(text))
+        .toList();
+  }
+
+  record Place(@JsonAlias("city") String town) {}
+
+  record Note(@Id int id, @JsonAlias("title") String label, Place place) {}
+
+  @Test
+  void givenFormerNamesThatAreNotWritten_whenSaved_thenEachIsLoggedOnce() {
+    var notes = database.collection(Note.class);
+
+    notes.save(new Note(1, "a", new Place("Lund")));
+    notes.save(new Note(2, "b", new Place("Umea")));
+
+    assertThat(logged("@JsonProperty"))
+        .hasSize(2)
+        .anyMatch(it -> it.contains("[city]"))
+        .anyMatch(it -> it.contains("former name title"));
+  }
+
+  record OldLine(String item, int count) {}
+
+  record NewLine(String item, int count, String allergen) {}
+
+  @CollectionName("Cart")
+  record OldCart(@Id int id, List<OldLine> lines) {}
+
+  @CollectionName("Cart")
+  record NewCart(@Id int id, List<NewLine> lines) {}
+
+  @Test
+  void givenElementsWithUnknownProperties_whenTheyMayHaveBeenReplaced_thenEachWriteIsLogged() {
+    for (int id = 1; id <= 2; id++) {
+      database
+          .collection(NewCart.class)
+          .save(new NewCart(id, List.of(new NewLine("egg", 2, "egg"))));
+      database.collection(OldCart.class).save(new OldCart(id, List.of(new OldLine("soap", 2))));
+    }
+
+    assertThat(logged("wrong object")).hasSize(2);
+  }
+
+  record Page(@Id int id, @Counter long views) {}
+
+  @Test
+  void givenACounter_whenItsTotalIsExportedAndImported_thenBothWarnWithTheRemedy(
+      @TempDir Path folder) {
+    Path file = folder.resolve("pages.json");
+    database.collection(Page.class).incrementOrCreate(new Page(1, 0), Page::views, 3);
+
+    database.exportTo(file);
+    try (EmbeddedDatabase other = EmbeddedDatabase.builder().open()) {
+      other.collection(Page.class);
+      other.importFrom(file);
+    }
+
+    assertThat(logged("Page.views")).hasSize(2).allMatch(it -> it.contains("exportHistoryTo"));
+  }
+}
