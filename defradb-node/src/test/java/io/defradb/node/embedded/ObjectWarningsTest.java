@@ -2,6 +2,7 @@ package io.defradb.node.embedded;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -21,11 +22,13 @@ import org.slf4j.LoggerFactory;
 /** The log tells of writes that another version or a peer may read differently. */
 class ObjectWarningsTest {
   private final Logger log = (Logger) LoggerFactory.getLogger("io.defradb");
+  private final Level level = log.getLevel();
   private final ListAppender<ILoggingEvent> events = new ListAppender<>();
   private final EmbeddedDatabase database = EmbeddedDatabase.builder().open();
 
   @BeforeEach
   void listen() {
+    log.setLevel(Level.WARN);
     events.start();
     log.addAppender(events);
   }
@@ -33,6 +36,7 @@ class ObjectWarningsTest {
   @AfterEach
   void close() {
     log.detachAppender(events);
+    log.setLevel(level);
     database.close();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.acp.DocumentAccess;
+import io.defradb.db.BlockMerger;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.document.JsonWriter;
@@ -353,6 +354,12 @@ class CollectionEditorTest {
               }
               if (method.getName().equals("afterCommit")) {
                 return null; // these tests never commit
+              }
+              if (method.getName().equals("merger")) { // no peer has sent values of new fields
+                return Proxy.newProxyInstance(
+                    CollectionEditorTest.class.getClassLoader(),
+                    new Class<?>[] {BlockMerger.class},
+                    (merger, call, given) -> null);
               }
               throw new AssertionError("an editor needs no " + method);
             });
