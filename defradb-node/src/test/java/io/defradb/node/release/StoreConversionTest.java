@@ -17,12 +17,14 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,13 +37,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("slow")
 @Tag("long")
+@Timeout(value = 40, unit = TimeUnit.MINUTES)
 class StoreConversionTest {
   private static final int DOCUMENTS = 4_000;
   private static final int BATCH = 1_000;
   private static final int INTERRUPTIONS = 20;
 
   /** An interruption follows after up to this number of writes. */
-  private static final int WRITES_MAX = 24;
+  private static final int WRITES_MAX = 12;
 
   private static final String BEGUN = "Converting the index of blocks";
   private static final String ENDED = "no longer have the former index";
