@@ -38,6 +38,9 @@ record RocksDbOpener(
   }
 
   private RocksDbInstance open(boolean isWritable, WALRecoveryMode recovery, boolean isStrict) {
+    if (StoreFolder.hasStore(directory)) {
+      RecordHeaders.check(directory);
+    }
     var tuning = new RocksDbOptions(settings);
     try {
       var descriptors = new ArrayList<ColumnFamilyDescriptor>();

@@ -17,6 +17,7 @@ import io.defradb.storage.WriteBatch;
 import io.defradb.testing.SeedRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -155,6 +156,24 @@ class DamagedLogTest {
     try (KeyValueStore store = open(killed, BOOT, false)) {
       assertThat(count(store, POINT)).isEqualTo(WRITES);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\\d+\\.log", "MANIFEST-\\d+"})
+  void givenARecordWithTheTypeOfRecycledLogs_whenOpened_thenItIsRefused(String name)
+      throws IOException {
+    Path killed = killed(Durability.SYNC);
+    Path file =
+        files(killed).stream()
+            .filter(it -> it.getFileName().toString().matches(name))
+            .max(Comparator.naturalOrder())
+            .orElseThrow();
+    ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file)).order(ByteOrder.LITTLE_ENDIAN);
+    int secondRecord = 7 + bytes.getShort(4);
+    Files.write(file, bytes.put(secondRecord + 6, (byte) 5).array());
+
+    assertThatThrownBy(() -> open(killed, BOOT, false).close())
+        .hasMessageContaining("a record has a wrong type in " + file.getFileName());
   }
 
   @ParameterizedTest
