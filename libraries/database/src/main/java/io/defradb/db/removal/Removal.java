@@ -47,6 +47,9 @@ import org.jspecify.annotations.Nullable;
 public final class Removal {
   private static final int RECENT_MAX = 32;
 
+  /** The commits that create a document with a key. */
+  private static final int CREATION_COMMITS = 2;
+
   private final Transaction transaction;
   private final ApplyContext target;
   private final LogRemoval log;
@@ -121,7 +124,8 @@ public final class Removal {
    * Returns the commits below the heads that a marker names, so that a peer can repeat them. A peer
    * that has not seen the later commits knows the document by the last commit that it has sent or
    * signed. A restored peer knows an older commit, about which no keeper may be left to ask once
-   * Kafka has the document.
+   * Kafka has the document. The marker of a document that has changed after its creation names at
+   * least one commit, and expires later for that reason.
    */
   private static List<Cid> repeatable(List<LogEntry> newestFirst, Eviction marker) {
     boolean keepsRecent =
@@ -139,6 +143,9 @@ public final class Removal {
       }
     }
     commits.removeAll(marker.heads());
+    if (commits.isEmpty() && marker.isLasting() && newestFirst.size() > CREATION_COMMITS) {
+      commits.add(Objects.requireNonNull(newestFirst.get(newestFirst.size() - 1).cid()));
+    }
     return commits;
   }
 

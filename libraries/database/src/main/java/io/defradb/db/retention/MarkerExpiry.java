@@ -62,6 +62,14 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
           : isLasting && (!policy.keepers().isEmpty() || marker.ancestors().size() <= 1);
     }
 
+    /**
+     * Returns whether a marker outlasts others, as long as such markers take at most half of the
+     * bound. A document that has changed is likely to be written again, unlike a keyed reading.
+     */
+    private boolean favors(Eviction marker) {
+      return this == LASTING && !marker.ancestors().isEmpty();
+    }
+
     /** A subscriber keeps more markers, because each comparison lists all documents without one. */
     private long max(long maxBytes, boolean isSubscribed) {
       return this == LASTING
@@ -93,40 +101,52 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
       }
       shortId = transaction.catalog().shortId(collection.collectionId());
     }
+    LongStream.Builder unchanged = LongStream.builder();
+    LongStream.Builder changed = LongStream.builder();
     Predicate<Eviction> canExpire =
         marker -> marker.state() == Eviction.State.EVICTED && kind.includes(marker, policy);
-    LongStream.Builder units = LongStream.builder();
     scan(
         shortId,
         (docId, marker) -> {
           for (int i = canExpire.test(marker) ? marker.units() : 0; i > 0; i--) {
-            units.add(marker.seq());
+            (kind.favors(marker) ? changed : unchanged).add(marker.seq());
           }
         });
-    long[] seqs = units.build().sorted().toArray();
-    int kept = seqs.length <= max ? seqs.length : (int) (max * 3 / 4);
-    long deleted = 0;
-    if (kept < seqs.length) {
-      long newestExpired = seqs[seqs.length - kept - 1];
-      deleted =
-          delete(
-              shortId,
-              canExpire.and(marker -> marker.seq() <= newestExpired),
-              (removal, page, epochSecond) -> noteExpiry(kind, policy, removal, page, epochSecond));
+    long[] favored = changed.build().sorted().toArray();
+    long[] others = unchanged.build().sorted().toArray();
+    if (favored.length + others.length <= max) {
+      setCount(kind, favored.length + others.length);
+      return 0;
     }
+    long kept = max * 3 / 4;
+    long keptFavored = Math.min(favored.length, Math.max(max / 2, kept - others.length));
+    long favoredUpTo = newestExpired(favored, keptFavored);
+    long othersUpTo = newestExpired(others, kept - keptFavored);
+    long deleted =
+        delete(
+            shortId,
+            canExpire.and(it -> it.seq() <= (kind.favors(it) ? favoredUpTo : othersUpTo)),
+            (removal, page, epochSecond) -> noteExpiry(kind, policy, removal, page, epochSecond));
     setCount(kind, kept);
     return deleted;
   }
 
-  /** A document's key must outlast its marker, because a keeper may not send the key back. */
+  /** Returns the greatest of the sorted numbers that are not kept; -1 if all are kept. */
+  private static long newestExpired(long[] seqs, long kept) {
+    return kept >= seqs.length ? -1 : seqs[(int) (seqs.length - kept - 1)];
+  }
+
+  /**
+   * A document's key must outlast its marker, because a keeper may not send the key back. The owner
+   * of a document that may be written again stays, so that nobody else can create its key.
+   */
   private void noteExpiry(
       Kind kind, RetentionPolicy policy, Removal removal, Set<DocId> page, long epochSecond) {
     removal.deleteKeys(page);
-    if (context.peers().keepRights(policy)) {
-      removal.deleteRights(collection, page);
-    }
     if (kind == Kind.LASTING) {
       raise(removal, Figure.LASTING_EXPIRED_UNTIL, epochSecond);
+    } else if (context.peers().keepRights(policy)) {
+      removal.deleteRights(collection, page);
     }
   }
 

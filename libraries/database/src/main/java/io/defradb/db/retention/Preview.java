@@ -101,7 +101,7 @@ final class Preview {
         problems.add(
             "the owners of removed documents take about "
                 + bytes
-                + " bytes beside the size limit, and keep growing: only a device of a fleet can forget them");
+                + " bytes beside the size limit, and keep growing: only a device of a fleet forgets them, and those of keys only with write-once");
       }
     }
   }

@@ -29,15 +29,11 @@ class BoundedNodeTest extends RetentionNodes {
   @Test
   void givenKeysWhoseMarkersHaveExpired_whenTheyAreCreatedAgain_thenTheNewValuesWin() {
     List<String> histories = List.of("1", "9", "1 9", "9 3", "5 1 9");
-    for (String history : histories) {
-      List<String> amounts = List.of(history.split(" "));
-      DocId docId = stock(history, amounts.get(0));
-      amounts.stream()
-          .skip(1)
-          .forEach(amount -> edge.replica().update(STOCK, docId, "{\"amount\":" + amount + "}"));
-    }
+    histories.forEach(history -> stockWith(history, history));
     DocId deleted = stock("deleted", "1");
-    fillWithKeys(0, 55);
+    edge.retention().set(STOCK, maxSize());
+    load(0, 15, i -> stockWith("c" + i, "0 1"));
+    fillWithKeys(15, 55);
     long size = edge.replica().store().sizeBytes();
 
     histories.forEach(history -> stock(history, "1"));
@@ -53,9 +49,24 @@ class BoundedNodeTest extends RetentionNodes {
         .extracting(it -> it.get("amount").asInt())
         .containsExactly(1, 1, 1, 1, 1);
     assertThat(edge.replication().account().entries()).isEmpty();
+    assertThat(edge.replication().warnings())
+        .filteredOn(it -> it.cause().equals("key_forgotten"))
+        .extracting(Warning::count)
+        .containsExactly(4L); // the first history has not changed
     edge.retention().set(STOCK, null);
     sync(STOCK, deleted);
     edge.replica().delete(STOCK, deleted);
+  }
+
+  @Test
+  void givenAChangedDocument_whenManyKeyedReadingsFollow_thenItsKeyIsStillKnown() {
+    stockWith("changed", "1 2");
+    stock("unchanged", "1");
+
+    fillWithKeys(0, 55);
+
+    assertThatThrownBy(() -> stock("changed", "3")).hasMessageContaining("was evicted");
+    stock("unchanged", "3");
   }
 
   @Test
@@ -150,6 +161,15 @@ class BoundedNodeTest extends RetentionNodes {
     return edge.replica()
         .create(
             STOCK, "{\"sku\":\"" + sku + "\",\"amount\":" + amount + "}", EncryptionChoice.NONE);
+  }
+
+  /** Creates a document, and writes the further amounts. */
+  private void stockWith(String sku, String history) {
+    List<String> amounts = List.of(history.split(" "));
+    DocId docId = stock(sku, amounts.get(0));
+    amounts.stream()
+        .skip(1)
+        .forEach(amount -> edge.replica().update(STOCK, docId, "{\"amount\":" + amount + "}"));
   }
 
   private void fillWithKeys(int fromSecond, int toSecond) {

@@ -174,6 +174,7 @@ final class OwnDocuments {
         Eviction marker = transaction.markers().decode(markers.value());
         if (!marker.heads().isEmpty()
             && (expireAlike || marker.isLasting() == (hasLastingExpired && isLastingLater))
+            && (expireAlike || !marker.isLasting() || marker.epochSecond() >= lastingUntil)
             && (oldest == null || marker.seq() < oldest.seq())) {
           oldest = marker;
         }

@@ -141,6 +141,24 @@ public final class TruncatedHistories {
         .isPresent();
   }
 
+  /** Reports a key that this node has created without knowing its earlier document. */
+  private void warnIfForgotten(Transaction transaction, CollectionVersion collection, DocId docId) {
+    if (hasExpiredKeys(transaction, collection)
+        && transaction
+            .commits()
+            .tip(collection, docId)
+            .filter(tip -> mayBeRecreated(transaction, collection, tip.heads()))
+            .isPresent()) {
+      warnings.add(
+          "key_forgotten",
+          collection.name(),
+          docId.text(),
+          "This node has written a key whose marker had expired, and has treated it as new. Defaults, nulls, counter totals, versions, skipped rows and encryption did not take the earlier document into account. Check the document, and raise the size limit",
+          Warnings.Lifetime.LASTING,
+          Cure.NONE);
+    }
+  }
+
   private void warnUnasked(PeerId peer, CollectionVersion collection, DocId docId) {
     warnings.add(
         "key_unchecked",
@@ -352,12 +370,16 @@ public final class TruncatedHistories {
               List<SentCommit> commits = new ArrayList<>();
               try (Transaction transaction = database.begin(true)) {
                 for (ChainHeads chain : page.documents()) {
+                  int before = commits.size();
                   chain.heads().stream()
                       .filter(cid -> transaction.commits().entry(cid).isEmpty())
                       .forEach(
                           cid ->
                               commits.add(
                                   new SentCommit(id, collection.name(), chain.docId(), cid)));
+                  if (commits.size() > before) {
+                    warnIfForgotten(transaction, collection, chain.docId());
+                  }
                 }
               }
               return commits;
