@@ -4,6 +4,7 @@ import io.defradb.document.DateTimes;
 import io.defradb.document.FieldKind;
 import io.defradb.document.NumberLiteral;
 import io.defradb.error.DefraException;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,7 +25,11 @@ import org.jspecify.annotations.Nullable;
  * @param isCanonical whether numbers and dates name their types, too
  */
 public record ExtendedJsonWriter(boolean isCanonical) {
-  static final Pattern OBJECT_ID = Pattern.compile("[0-9a-f]{24}");
+  private static final int DOUBLE_DIGITS_MAX = 17;
+
+  /** Matches the text of an ObjectId. */
+  public static final Pattern OBJECT_ID = Pattern.compile("[0-9a-f]{24}");
+
   private static final Pattern HEX = Pattern.compile("[0-9a-f]*");
   private static final Pattern INTEGER = Pattern.compile("-?\\d+");
 
@@ -102,11 +107,17 @@ public record ExtendedJsonWriter(boolean isCanonical) {
       case "$numberLong" -> isLong ? Map.of(type, text) : null;
       case "$numberDecimal" -> NUMBER.matcher(text).matches() ? Map.of(type, text) : null;
       case "$numberDouble" ->
-          NUMBER.matcher(text).matches() && NumberText.isNumber(text)
+          NUMBER.matcher(text).matches()
+                  && NumberText.isNumber(text)
+                  && !(isCanonical && exceedsDouble(text))
               ? write(FieldKind.FLOAT64, text)
               : null;
       default -> null;
     };
+  }
+
+  private static boolean exceedsDouble(String number) {
+    return new BigDecimal(number).stripTrailingZeros().precision() > DOUBLE_DIGITS_MAX;
   }
 
   private static boolean isDate(String text) {

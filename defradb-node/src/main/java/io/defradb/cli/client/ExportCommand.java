@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +95,14 @@ final class ExportCommand {
                   + " without their types, such as 1 for 1.0.")
               .formatted(name, MongoTypes.FIELD.name()));
     }
+    if (extended == null
+        && target.fields().contains(MongoTypes.FIELD)
+        && !fields.contains(MongoTypes.FIELD)) {
+      notes.print(
+          "Warning: the file has no types of MongoDB, so a copy in another collection loses them; --format mongo keeps them.");
+    }
+    List<String> hidable =
+        fields.stream().map(Field::name).filter(target.protectedFields()::contains).toList();
     try (var keys = new ExportedKeys(relatedByKey(node, target, fields, extended != null))) {
       keys.load(
           CollectionSnapshot.reader(node, "list of the keys of", notes),
@@ -103,7 +112,7 @@ final class ExportCommand {
             call.console(),
             flags.file(),
             isGzip,
-            out -> copy(snapshot, keys, sink(out, fields, format, extended)));
+            out -> copy(snapshot, keys, hidable, sink(out, fields, format, extended)));
         keys.report(notes);
         notes.print(snapshot.count() + " documents are exported");
       } catch (IOException e) {
@@ -182,7 +191,7 @@ final class ExportCommand {
     }
     if (!format.equals("csv")) {
       flags.requireAbsent(format, "bom", "decimal", "delimiter", "verbatim");
-      return new JsonSink(out, fields, extended, call.isOn("array"));
+      return new JsonSink(out, fields, extended, call.isOn("array"), notes);
     }
     flags.requireAbsent(format, "array");
     char mark = Objects.requireNonNullElse(flags.decimalMark(), '.');
@@ -197,15 +206,27 @@ final class ExportCommand {
         notes);
   }
 
-  private void copy(CollectionSnapshot snapshot, ExportedKeys keys, RowSink sink)
+  /** Writes the documents, and counts the nulls of the fields that could be hidden. */
+  private void copy(
+      CollectionSnapshot snapshot, ExportedKeys keys, List<String> hidable, RowSink sink)
       throws IOException {
+    Map<String, Long> nulls = new TreeMap<>();
     snapshot.read(
         stored -> {
           Map<Object, @Nullable Object> document = keys.apply(stored);
           document.put(Target.DOC_ID, stored.docId());
+          hidable.stream()
+              .filter(it -> document.get(it) == null)
+              .forEach(it -> nulls.merge(it, 1L, Long::sum));
           sink.write(document);
         },
         notes);
     sink.finish();
+    nulls.forEach(
+        (field, count) ->
+            notes.print(
+                ("Warning: %s is protected, and its empty values (%s) may be hidden from you;"
+                        + " --fields can leave it out.")
+                    .formatted(field, count)));
   }
 }

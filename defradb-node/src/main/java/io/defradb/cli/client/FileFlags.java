@@ -48,6 +48,12 @@ record FileFlags(Call call) {
         : "";
   }
 
+  /** Returns a text that differs for the flags that give the rows of CSV other positions. */
+  String rowNumbering() {
+    CsvOptions csv = csv();
+    return "/%s/%s/%s".formatted(csv.skip(), csv.columns().isEmpty(), csv.quote());
+  }
+
   /** Returns the extension of the file before {@code .gz}, in lower case. */
   String extension() {
     String name = file().toLowerCase(Locale.ROOT).replaceFirst("\\.gz$", "");
@@ -133,7 +139,9 @@ record FileFlags(Call call) {
             call.list("match"),
             call.isOn("upsert"),
             call.isOn("skip-existing"),
-            call.isOn("dry-run"));
+            call.isOn("dry-run"),
+            Stream.of("columns", "quote", "skip", "skip-last").anyMatch(call::isGiven),
+            call.isOn("clear-protected"));
     if (call.isOn("append")
         && (choices.isUpsert() || choices.isSkipping() || !choices.match().isEmpty())) {
       throw new CommandException("--append excludes --match, --skip-existing and --upsert");
@@ -144,6 +152,7 @@ record FileFlags(Call call) {
   /** Returns the given flags that decide which values the rows of a file get. */
   List<String> givenForValues() {
     return Stream.of(
+            "clear-protected",
             "dates",
             "decimal",
             "first-year",

@@ -46,6 +46,15 @@ import org.jspecify.annotations.Nullable;
  * collection.
  */
 final class ImportCommand {
+  /** A surveyed file, with the collections to which its rows refer. */
+  private record Input(
+      InputFile file,
+      RowSource source,
+      FileSurvey.Result survey,
+      boolean isNew,
+      Map<String, Target> related,
+      RelationKeys relations) {}
+
   private final Call call;
   private final FileFlags flags;
   private final NodeCall node;
@@ -69,6 +78,7 @@ final class ImportCommand {
         .with(
             FileFlags.COLLECTION,
             Flag.on("append", "Add the rows without comparing them with the stored documents"),
+            Flag.on("clear-protected", "Let empty cells remove the values of protected fields"),
             Flag.list("columns", "Names of the columns, for a CSV file without a header"),
             Flag.on("create", "Create the collection if it is missing, with inferred types"),
             Flag.text("dates", "Meaning of numeric dates: dmy, mdy, ymd, excel, unix or unix-ms"),
@@ -117,58 +127,81 @@ final class ImportCommand {
       FileSurvey.Result survey =
           new FileSurvey(name, existing, choices, spelling, notes).run(source);
       Map<String, Target> related = CollectionList.related(node, survey.target());
-      try (var relations = new RelationKeys(related);
-          var check = new RepeatCheck(survey, repeats, notes)) {
+      try (var relations = new RelationKeys(related)) {
         relations.load(survey, source, stored);
-        Optional<Boolean> hasDocuments =
-            existing != null && !call.isOn("append") && check.isUseful()
-                ? CollectionSnapshot.hasDocuments(node, name)
-                : Optional.of(false);
-        if (hasDocuments.isEmpty() && check.isNeeded()) {
-          reportUnreadable(survey.target(), repeats);
-        }
-        boolean isCompared = hasDocuments.orElse(false);
-        if (isCompared || check.isByMatch()) {
-          try (var maker = new DocumentMaker(survey, file, flags.appendedName(), relations)) {
-            check.run(source, maker, isCompared ? stored : (collection, visitor) -> {});
-          }
-        }
-        check.requireDecided();
-        try (RejectFile rejects = rejects(name, source);
-            var maker = new DocumentMaker(survey, file, flags.appendedName(), relations)) {
-          if (existing == null) {
-            create(survey.target());
-          }
-          // Unless the comparison has skipped the stored keys, the node must skip them.
-          String skip =
-              repeats.isSkipping() && hasDocuments.isEmpty() ? "skipExisting" : "skipEqual";
-          long added = store(source, survey, maker, check, skip, rejects);
-          if (added > 0
-              && check.canDouble()
-              && !call.isOn("append")
-              && hasDocuments.isPresent()
-              && hasOtherCount(name, check.storedDocuments() + added)) {
-            try (var again = new DocumentMaker(survey, file, flags.appendedName(), relations)) {
-              requireNoNewCopies(source, survey, again, check.surplusCopies());
-            }
-          }
-          new DanglingLinks(linked(related, survey), survey, notes).report(source, stored);
-          if (rejects.count() > 0) {
-            if (!call.isOn("dry-run")) {
-              relations.reportMissing(survey, source, stored, notes);
-            }
-            List<String> needed = flags.givenForValues();
-            throw new CommandException(
-                "%s of %s rows were rejected: correct them in %s, and import that file%s"
-                    .formatted(
-                        rejects.count(),
-                        survey.rows(),
-                        rejects.path(),
-                        needed.isEmpty() ? "" : " with the same " + String.join(", ", needed)));
-          }
+        var input = new Input(file, source, survey, existing == null, related, relations);
+        if (!compareAndStore(input, repeats, "")) {
+          compareAndStore(input, repeats, flags.rowNumbering());
         }
       }
     }
+  }
+
+  /**
+   * Imports the rows. Returns false, and stores nothing, if they need a numbering of their own.
+   *
+   * @param numbering also determines the generated IDs; empty = the rows get the file's usual IDs
+   */
+  private boolean compareAndStore(Input input, RepeatChoices repeats, String numbering)
+      throws IOException, InterruptedException {
+    FileSurvey.Result survey = input.survey();
+    RowSource source = input.source();
+    String name = survey.target().name();
+    String salt = flags.appendedName() + numbering;
+    try (var check = new RepeatCheck(survey, repeats, notes)) {
+      Optional<Boolean> hasDocuments =
+          !input.isNew() && !call.isOn("append") && check.isUseful()
+              ? CollectionSnapshot.hasDocuments(node, name)
+              : Optional.of(false);
+      if (hasDocuments.isEmpty() && check.isNeeded()) {
+        reportUnreadable(survey.target(), repeats);
+      }
+      boolean isCompared = hasDocuments.orElse(false);
+      if (isCompared || check.isByMatch()) {
+        try (var maker = new DocumentMaker(survey, input.file(), salt, input.relations())) {
+          check.run(source, maker, isCompared ? stored : (collection, visitor) -> {});
+        }
+      }
+      if (!numbering.isEmpty()) {
+        check.requireDecidedAboutOtherRows();
+      } else if (check.hasReusedIds()) {
+        return false;
+      }
+      check.requireDecided();
+      try (RejectFile rejects = rejects(name, source);
+          var maker = new DocumentMaker(survey, input.file(), salt, input.relations())) {
+        if (input.isNew()) {
+          create(survey.target());
+        }
+        // Unless the comparison has skipped the stored keys, the node must skip them.
+        String skip = repeats.isSkipping() && hasDocuments.isEmpty() ? "skipExisting" : "skipEqual";
+        long added = store(source, survey, maker, check, skip, rejects);
+        if (added > 0
+            && check.canDouble()
+            && !call.isOn("append")
+            && hasDocuments.isPresent()
+            && hasOtherCount(name, check.storedDocuments() + added)) {
+          try (var again = new DocumentMaker(survey, input.file(), salt, input.relations())) {
+            requireNoNewCopies(source, survey, again, check.surplusCopies());
+          }
+        }
+        new DanglingLinks(linked(input.related(), survey), survey, notes).report(source, stored);
+        if (rejects.count() > 0) {
+          if (!call.isOn("dry-run")) {
+            input.relations().reportMissing(survey, source, stored, notes);
+          }
+          List<String> needed = flags.givenForValues();
+          throw new CommandException(
+              "%s of %s rows were rejected: correct them in %s, and import that file%s"
+                  .formatted(
+                      rejects.count(),
+                      survey.rows(),
+                      rejects.path(),
+                      needed.isEmpty() ? "" : " with the same " + String.join(", ", needed)));
+        }
+      }
+    }
+    return true;
   }
 
   private boolean hasOtherCount(String collection, long expected) throws IOException {

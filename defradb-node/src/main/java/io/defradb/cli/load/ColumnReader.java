@@ -55,6 +55,9 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
     if (field.kind() == FieldKind.DATE_TIME) {
       return dates.read(value.toString());
     }
+    if (field.kind() == FieldKind.INT) {
+      requireNoDouble(value.toString());
+    }
     return field.kind() == FieldKind.STRING ? value.toString() : value;
   }
 
@@ -102,8 +105,17 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
         throw new CommandException(
             "has lost digits in a spreadsheet: format the column as text, and save it again");
       }
+      requireNoDouble(digits);
     }
     return field.isDecimal() ? digits : new NumberLiteral(digits);
+  }
+
+  private static void requireNoDouble(String digits) {
+    if (RoundedDigits.isInexactDouble(digits)) {
+      throw new CommandException(
+          "was a floating-point number, which loses digits of such an integer: read the column as"
+              + " text or as Int64 of pandas, and save it again");
+    }
   }
 
   private static Boolean bool(String word) {

@@ -45,6 +45,7 @@ final class ColumnSurvey {
   private @Nullable Sample shortYear;
   private boolean hasLocalDates;
   private boolean hasCodes;
+  private boolean mayBeRounded;
   private boolean hasCommas;
   private boolean hasIntegers;
   private boolean hasFractions;
@@ -80,6 +81,10 @@ final class ColumnSurvey {
     return hasCodes;
   }
 
+  boolean mayBeRounded() {
+    return mayBeRounded;
+  }
+
   void add(long line, @Nullable Object value) {
     if (declared == null) {
       withPoint.add(line, value);
@@ -94,6 +99,7 @@ final class ColumnSurvey {
       return;
     }
     var sample = new Sample(line, text);
+    mayBeRounded = mayBeRounded || (value instanceof Cell && RoundedDigits.isPossible(text));
     if (value instanceof Cell && abbreviated == null && NumberText.isAbbreviated(text)) {
       abbreviated = sample;
     }

@@ -41,10 +41,10 @@ public final class DocumentMaker implements Closeable {
   /**
    * Prepares the conversion of a surveyed file.
    *
-   * @param fileName also determines the generated IDs; empty = only the content does
+   * @param salt also determines the generated IDs; empty = only the content does
    */
   public DocumentMaker(
-      FileSurvey.Result survey, InputFile file, String fileName, RelationKeys relations)
+      FileSurvey.Result survey, InputFile file, String salt, RelationKeys relations)
       throws IOException {
     this.target = survey.target();
     this.survey = survey;
@@ -57,7 +57,7 @@ public final class DocumentMaker implements Closeable {
     this.identity = target.identity();
     this.generated = target.generatedIdentity();
     if (!generated.isEmpty()) {
-      sha256.update(fileName.getBytes(StandardCharsets.UTF_8));
+      sha256.update(salt.getBytes(StandardCharsets.UTF_8));
       file.addTo(sha256);
     }
     this.fileDigest = sha256.digest();

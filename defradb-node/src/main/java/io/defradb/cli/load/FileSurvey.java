@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,13 @@ public final class FileSurvey {
   private static final String ROW_ID = "rowID";
 
   private static final int COLUMNS_MAX = 2_000;
+
+  /** The members of the one object that pandas writes with the orientations split and table. */
+  private static final Set<Set<String>> TABLE_MEMBERS =
+      Set.of(
+          Set.of("columns", "index", "data"), Set.of("columns", "data"), Set.of("schema", "data"));
+
+  private static final Pattern UNIT = Pattern.compile("[\\p{Sc}%]");
 
   private final String collection;
   private final @Nullable Target existing;
@@ -154,6 +162,12 @@ public final class FileSurvey {
           : reader.field().name();
     }
 
+    /** Returns whether a field's column has a cell that could be a rounded integer. */
+    boolean mayBeRounded(String field) {
+      return survey.columns.values().stream()
+          .anyMatch(it -> it.name().equals(field) && it.mayBeRounded());
+    }
+
     /** Returns the declared String fields for which the file has codes, such as numbers. */
     List<String> codeFields() {
       return survey.columns.values().stream()
@@ -235,7 +249,7 @@ public final class FileSurvey {
                   + " takes an object with another order for another value.")
               .formatted(firstReordered));
     }
-    if (rows == 1 && beginsWithColumns) {
+    if (rows == 1 && beginsWithColumns && !isCsv) {
       notes.print(
           "Warning: the file is one object, and becomes one document. If it is a table "
               + "of pandas, write it with to_json(orient=\"records\").");
@@ -274,7 +288,8 @@ public final class FileSurvey {
             && List.of("0", "1").contains(number.bare());
     if (rows == 1) {
       beginsWithColumns =
-          !row.values().isEmpty() && row.values().values().stream().allMatch(FileSurvey::isColumn);
+          (!row.values().isEmpty() && row.values().values().stream().allMatch(FileSurvey::isColumn))
+              || TABLE_MEMBERS.contains(row.values().keySet());
     }
     row.values()
         .forEach(
@@ -335,6 +350,11 @@ public final class FileSurvey {
       return null;
     }
     String field = declared == null ? newName(name) : declared.name();
+    if (declared != null && UNIT.matcher(choices.name(name)).find()) {
+      notes.print(
+          "The column %s fills the field %s, which has no unit: check that its stored values have the same one."
+              .formatted(Notes.excerpt(name), field));
+    }
     String other = columnsByField.put(field, name);
     if (other != null) {
       throw new CommandException(

@@ -59,6 +59,9 @@ public final class RepeatCheck implements Closeable {
   private final CorrectedColumn corrected;
   private final RewrittenCodes codes;
   private final SurplusCopies copies;
+  private final ReusedIds reused;
+  private final RoundedKeys rounded;
+  private final ColumnMongoTypes columnTypes;
   private final Notes notes;
 
   /** Whether the decision about a row needs the values of its document. */
@@ -101,6 +104,9 @@ public final class RepeatCheck implements Closeable {
     this.corrected = new CorrectedColumn(target, compared);
     this.copies = new SurplusCopies(survey.rows());
     this.codes = new RewrittenCodes(survey, choices.match());
+    this.reused = new ReusedIds(survey);
+    this.rounded = new RoundedKeys(survey, choices.match());
+    this.columnTypes = new ColumnMongoTypes(survey, notes);
     this.needsDocuments =
         changesRows() || choices.isUpsert() || (!target.key().isEmpty() && choices.isSkipping());
     this.documents = new PairedDocuments(needsDocuments ? survey.rows() : 0);
@@ -137,6 +143,7 @@ public final class RepeatCheck implements Closeable {
     return !isByKey
         || survey.docIdColumn() != null
         || changesRows()
+        || rounded.isPossible()
         || !survey.codeFields().isEmpty();
   }
 
@@ -157,14 +164,30 @@ public final class RepeatCheck implements Closeable {
       throws IOException, InterruptedException {
     source.read(row -> addRow(row, maker));
     stored.read(target.name(), this::addDocument);
-    codes.report(notes);
-    if (survey.indexField() != null && identifiedRows + equal.pairs() > 0) {
+    if (notes.isNew("codes")) {
+      codes.report(notes);
+    }
+    if (survey.indexField() != null
+        && identifiedRows + equal.pairs() > 0
+        && notes.isNew("row numbers")) {
       notes.print(
           ("The unnamed column %1$s counts as row numbers, and is not compared. If it has"
                   + " values, write the name %1$s into the header.")
               .formatted(survey.indexField()));
     }
     hasRun = true;
+  }
+
+  /** Returns whether the rows need other generated IDs, because other rows may have theirs. */
+  public boolean hasReusedIds() {
+    return reused.isFound(choices.selectsRows());
+  }
+
+  /** Throws unless it is decided what becomes of rows that have needed other generated IDs. */
+  public void requireDecidedAboutOtherRows() {
+    if (identifiedRows == 0 && !choices.isSkipping() && !isByMatch()) {
+      throw question("rows of this file that were read with other flags", REMEDIES);
+    }
   }
 
   private void addRow(Row row, DocumentMaker maker) throws IOException {
@@ -177,6 +200,7 @@ public final class RepeatCheck implements Closeable {
     }
     codes.addRow(draft, row.line());
     Digest values = digest(draft::value);
+    reused.addRow(draft, values);
     identified.addRow(draft, values, isAnonymous(draft));
     if (canDouble() && (isByMatch() || isAnonymous(draft))) {
       copies.addRow(likeness(draft::value, values));
@@ -215,10 +239,15 @@ public final class RepeatCheck implements Closeable {
     codes.addDocument(stored);
     Digest values = digest(stored);
     storedDocuments++;
+    reused.addDocument(document.docId(), stored, values);
+    columnTypes.addDocument(stored);
     if (canDouble()) {
       copies.addDocument(likeness(stored, values));
     }
     IdentifiedRows.Pair pair = identified.addDocument(document.docId(), stored, values);
+    if (pair == null) {
+      rounded.addDocument(document.docId(), stored);
+    }
     if (pair != null) {
       count(pair);
       if (needsDocuments) {
@@ -304,6 +333,16 @@ public final class RepeatCheck implements Closeable {
           "--upsert --skip-existing skips these rows, updates the edited ones, and adds "
               + "the others. A new export has the IDs of all rows");
     }
+    if (survey.hasIds()
+        && identifiedRows > 0
+        && equal.unpairedRows() > 0
+        && equal.unpairedDocuments() > 0) {
+      throw question(
+          "documents that are not in this file (%s), which its rows without an ID (%s) could correct"
+              .formatted(equal.unpairedDocuments(), equal.unpairedRows()),
+          "--upsert --skip-existing adds these rows as new ones, and --match FIELD --upsert updates "
+              + "the documents that FIELD identifies. A new export has the IDs of all rows");
+    }
     long known = identifiedRows + equal.pairs();
     // Without generated IDs, equal rows are one document, but a corrected row would be another.
     boolean seemsCorrected =
@@ -334,9 +373,11 @@ public final class RepeatCheck implements Closeable {
     }
     IdentifiedRows.Pair pair = identified.find(draft);
     if (pair == null) {
+      rounded.requireNew(draft);
+      // Without a key, MongoDB types would change the DocID that recognizes a repeated row.
       return isAnonymous(draft) && equal.take(digest(draft::value))
           ? new Skip()
-          : new Create(draft);
+          : new Create(isByKey ? columnTypes.apply(draft, name -> Value.NULL) : draft);
     }
     if (isLeftToNode(pair) || (isByKey && pair.isEqual() && pair.isUnique())) {
       return needsDocuments ? decideByKey(draft, place, stored(pair)) : new Create(draft);
@@ -358,11 +399,21 @@ public final class RepeatCheck implements Closeable {
     if (pair.isEqual() || !choices.isUpsert()) {
       return new Skip();
     }
-    requireAllDigits(row, stored(pair));
-    return new Update(row, pair.docId().docId());
+    requireNoLoss(row, stored(pair));
+    return new Update(columnTypes.apply(row, stored(pair)), pair.docId().docId());
   }
 
-  private void requireAllDigits(Draft row, Function<String, Value> stored) {
+  /** Throws if an update would remove what the file's author has probably never seen. */
+  private void requireNoLoss(Draft row, Function<String, Value> stored) {
+    for (String name : target.protectedFields()) {
+      boolean isCleared = Value.NULL.equals(row.given().get(name)) && !stored.apply(name).isNull();
+      if (isCleared && !choices.clearsProtected()) {
+        throw new CommandException(
+            (name
+                + " has no value, but is protected, so an export may have hidden it: --ignore"
+                + " with this column keeps the stored value, and --clear-protected removes it"));
+      }
+    }
     if (survey.isCsv()) {
       RoundedDigits.requireNone(row, stored);
     }
@@ -376,8 +427,10 @@ public final class RepeatCheck implements Closeable {
   private Action decideByKey(Draft draft, String place, Function<String, Value> stored) {
     Draft row = keepMongoFields(draft, place, stored);
     if (choices.isUpsert()) {
-      requireAllDigits(row, stored);
-      return row.differences(stored).isEmpty() ? new Create(row) : new Overwrite(row);
+      requireNoLoss(row, stored);
+      return row.differences(stored).isEmpty()
+          ? new Create(row)
+          : new Overwrite(columnTypes.apply(row, stored));
     }
     if (choices.isSkipping()) {
       return new Skip();
@@ -455,6 +508,8 @@ public final class RepeatCheck implements Closeable {
     try (identified;
         codes;
         copies;
+        reused;
+        rounded;
         documents) {
       equal.close();
     }

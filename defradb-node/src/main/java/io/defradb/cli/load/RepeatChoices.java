@@ -9,14 +9,21 @@ import java.util.List;
  * @param isUpsert whether changed rows update their documents
  * @param isSkipping whether stored rows are skipped without a question
  * @param isDryRun whether no row is sent, so that the node compares no keys
+ * @param selectsRows whether flags say which lines of the file are rows
+ * @param clearsProtected whether a null may remove the value of a protected field
  */
 public record RepeatChoices(
-    List<String> match, boolean isUpsert, boolean isSkipping, boolean isDryRun) {
+    List<String> match,
+    boolean isUpsert,
+    boolean isSkipping,
+    boolean isDryRun,
+    boolean selectsRows,
+    boolean clearsProtected) {
   /** Drops a match of the generated IDs: they identify rows anyway, and new rows lack them. */
   RepeatChoices forTarget(Target target) {
     return match.equals(target.generated())
             && (target.key().isEmpty() || match.equals(target.key()))
-        ? new RepeatChoices(List.of(), isUpsert, isSkipping, isDryRun)
+        ? new RepeatChoices(List.of(), isUpsert, isSkipping, isDryRun, selectsRows, clearsProtected)
         : this;
   }
 }

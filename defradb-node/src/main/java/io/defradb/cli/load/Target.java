@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param generated the fields of {@code @generated}
  * @param root the ID of the collection; empty = it does not exist yet
  * @param relations the roots of the related collections, by the fields that store their DocIDs
+ * @param protectedFields the fields that are null for a caller without their {@code @permission}
  */
 public record Target(
     String name,
@@ -35,13 +36,14 @@ public record Target(
     List<String> key,
     List<String> generated,
     String root,
-    Map<String, String> relations) {
+    Map<String, String> relations,
+    List<String> protectedFields) {
   /** The pseudo-field with the ID of a document. An import only finds documents by it. */
   public static final String DOC_ID = "_docID";
 
   /** Describes a collection that an import creates. */
   Target(String name, List<Field> fields, List<String> key, List<String> generated) {
-    this(name, fields, key, generated, "", Map.of());
+    this(name, fields, key, generated, "", Map.of(), List.of());
   }
 
   /** Reads an item of {@code GET /collections}, given as JSON input. Throws for a view. */
@@ -84,7 +86,13 @@ public record Target(
         names(version, "Key").stream()
             .map(it -> fields.stream().anyMatch(field -> field.name().equals(it)) ? it : it + "_id")
             .toList();
-    return new Target(name, fields, key, names(version, "Generated"), root, relations);
+    List<String> protectedFields =
+        items(get(get(version, "Policy"), "Fields")).stream()
+            .filter(it -> get(it, "Read") instanceof String permission && !permission.isEmpty())
+            .map(it -> String.valueOf(get(it, "Name")))
+            .toList();
+    return new Target(
+        name, fields, key, names(version, "Generated"), root, relations, protectedFields);
   }
 
   /** Returns the ID of the collection that an item of {@code GET /collections} describes. */

@@ -26,6 +26,9 @@ final class TypeGuess {
   /** The numbers that spreadsheets have for the days from 1954 to 2064. */
   private static final Pattern SERIAL_DAY = Pattern.compile("[2-5]\\d{4}(\\.\\d+)?");
 
+  /** The form in which R writes round numbers, up to the size that an Int column accepts. */
+  private static final Pattern ROUND_NUMBER = Pattern.compile("-?\\d(\\.\\d{1,5})?e\\+(0[5-9]|10)");
+
   private static final int DIGITS_OF_ANY_DOUBLE = 15;
 
   private enum Shape {
@@ -109,6 +112,10 @@ final class TypeGuess {
       return;
     }
     NumberText number = cell.isGuarded() ? null : NumberText.parse(text, decimalMark);
+    if (number != null && ROUND_NUMBER.matcher(number.digits()).matches()) {
+      number =
+          new NumberText(new BigDecimal(number.digits()).toPlainString(), NumberText.Form.PLAIN);
+    }
     if (number != null && number.form() != NumberText.Form.PADDED) {
       addNumber(number.digits());
       fitsFloat &= !number.hasTrailingZero();

@@ -16,6 +16,8 @@ public final class JsonSink implements RowSink {
   private final List<Field> fields;
   private final @Nullable ExtendedJsonWriter extended;
   private final boolean isArray;
+  private final Notes notes;
+  private final MongoDoubts doubts = new MongoDoubts();
   private boolean isEmpty = true;
 
   /**
@@ -25,7 +27,12 @@ public final class JsonSink implements RowSink {
    * @param isArray whether the lines form one array
    */
   public JsonSink(
-      Writer out, List<Field> fields, @Nullable ExtendedJsonWriter extended, boolean isArray) {
+      Writer out,
+      List<Field> fields,
+      @Nullable ExtendedJsonWriter extended,
+      boolean isArray,
+      Notes notes) {
+    this.notes = notes;
     this.out = out;
     this.fields = fields;
     this.extended = extended;
@@ -34,9 +41,12 @@ public final class JsonSink implements RowSink {
 
   @Override
   public void write(Object document) throws IOException {
-    String json =
-        JsonInput.print(
-            extended == null ? plain(fields, document) : extended.document(fields, document));
+    Map<String, @Nullable Object> object =
+        extended == null ? plain(fields, document) : extended.document(fields, document);
+    if (extended != null) {
+      doubts.add(object);
+    }
+    String json = JsonInput.print(object);
     out.write(isArray ? (isEmpty ? "[\n" : ",\n") + json : json + "\n");
     isEmpty = false;
   }
@@ -50,6 +60,7 @@ public final class JsonSink implements RowSink {
 
   @Override
   public void finish() throws IOException {
+    doubts.report(notes);
     if (isArray) {
       out.write(isEmpty ? "[]\n" : "\n]\n");
     }

@@ -22,7 +22,10 @@ final class FileCommands implements AutoCloseable {
 
   FileCommands(Path folder) throws IOException {
     this.folder = folder;
-    this.node = DefraNode.start(TestNodes.inMemory(Files.createDirectory(folder.resolve("node"))));
+    this.node =
+        DefraNode.start(
+            TestNodes.protecting(
+                TestNodes.inMemory(Files.createDirectory(folder.resolve("node")))));
     this.cli = BackedUpNode.cli(folder, node);
   }
 

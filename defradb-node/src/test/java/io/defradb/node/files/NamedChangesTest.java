@@ -6,12 +6,14 @@ import static io.defradb.node.files.FileCommands.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An import or export keeps each row and cell, rejects it, or names the change. */
@@ -173,6 +175,136 @@ class NamedChangesTest {
     assertThat(files.load(name, "k,card\n1,4111111111111230\n2,5\n3,7\n4,8\n", upsert).error())
         .contains("is the stored 4111111111111234", "Updated documents: 1");
     assertThat(files.export(name, "")).contains("4111111111111234");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Int,4006381333931120000",
+    "String,4006381333931120000",
+    "String,4.00638E+18",
+    "String,4.0063813339311237e+18"
+  })
+  void givenARoundedId_whenItIsAKeyOrReplacesAValue_thenItsRowIsRejected(String type, String id)
+      throws IOException {
+    String file = "id,v\n4006381333931123456,1\n";
+    String byId = created(file, "--key id --types id:" + type);
+    String byOther = created(file, "--key v --types id:" + type);
+    String rounded = "id,v\n" + id + ",1\n";
+    for (String flags : new String[] {"", "--upsert", "--upsert --dry-run"}) {
+      assertThat(files.load(byId, rounded, flags).error()).contains("with lost digits");
+    }
+    assertThat(files.load(byOther, rounded, "--upsert").error()).contains("with lost digits");
+    assertThat(files.export(byId, "--format csv")).isEqualTo(file);
+    assertThat(files.export(byOther, "--format csv")).isEqualTo(file);
+    assertThat(counts(files.load(byId, file + id + ",2\n", "").ok())).containsExactly(2, 1, 1, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "n\n9876543210987652.0\n",
+        "n\n-1.2345678901234568e+16\n",
+        "{\"n\":9876543210987652.0}"
+      })
+  void givenALongIntegerThatWasADouble_whenImported_thenItIsRejected(String file) {
+    String name = files.add("n: Int");
+    assertThat(files.load(name, file, "").error()).contains("floating-point");
+    files.load(name, "n\n9007199254740991.0\n-9876543210987651\n", "").ok();
+  }
+
+  @Test
+  void givenAProtectedField_whenAnExportHidesIt_thenAnUpsertDoesNotRemoveIt() throws IOException {
+    Files.write(files.folder.resolve("ann.json"), files.cli.run("identity new").ok().out());
+    Files.writeString(
+        files.folder.resolve("staff.yml"),
+        """
+        name: staff
+        resources:
+          e:
+            permissions:
+              read: {expr: owner + reader}
+              update: {expr: owner}
+              delete: {expr: owner}
+              pay: {expr: owner}
+            relations: {owner: {types: [actor]}, reader: {types: [actor]}}
+        """);
+    String policy =
+        files
+            .cli
+            .run("client acp document policy add -i ann.json -f staff.yml")
+            .json()
+            .path("PolicyID")
+            .asText();
+    String sdl =
+        "type Staff @policy(id: \"%s\", resource: \"e\") {k: Int @key pay: Int @permission(read: \"pay\")}";
+    files.cli.run(utf8(sdl.formatted(policy)), "client schema add -").ok();
+    files.load("Staff", "k,pay\n1,7000\n", "-i ann.json").ok();
+    String docId =
+        files.export("Staff", "-i ann.json --format csv --fields _docID").lines().toList().get(1);
+    files
+        .cli
+        .run(
+            "client acp document relationship add -i ann.json -c Staff -r reader -a * --docID "
+                + docId)
+        .ok();
+
+    var hidden = files.cli.run("client export --format csv -c Staff").ok();
+
+    assertThat(hidden.err()).contains("pay is protected, and its empty values (1)");
+    assertThat(files.load("Staff", hidden.out(), "-i ann.json --upsert").error())
+        .contains("may have hidden it");
+    assertThat(files.export("Staff", "-i ann.json")).contains("7000");
+    files.load("Staff", hidden.out(), "-i ann.json --upsert --clear-protected").ok();
+    assertThat(files.export("Staff", "-i ann.json")).contains("\"pay\":null");
+  }
+
+  @Test
+  void givenAColumnOfObjectIds_whenCsvAddsValues_thenTheyAreObjectIds() {
+    String name = created("{\"_id\":1,\"ref\":" + OID + "}\n{\"_id\":2,\"ref\":null}", "");
+    for (int i = 0; i < 2; i++) {
+      files.load(name, "_id,ref\n2," + HEX + "\n3," + HEX + "\n", "--upsert").ok();
+      assertThat(files.export(name, "--format mongo").lines())
+          .hasSize(3)
+          .allMatch(it -> it.contains(OID));
+    }
+  }
+
+  @Test
+  void givenACopyThroughNdjson_whenExported_thenBothExportsNameTheLostTypes() {
+    var plain = files.cli.run("client export -c " + created("{\"_id\":" + OID + "}", "")).ok();
+    assertThat(plain.err()).contains("no types of MongoDB");
+    assertThat(
+            files.cli.run("client export --format mongo -c " + created(text(plain), "")).ok().err())
+        .contains("_id has strings that look like ObjectIds");
+  }
+
+  @Test
+  void givenMoreDigitsThanMongoDbKeeps_whenExportedCanonically_thenTheyStayOrAreNamed() {
+    String name =
+        created(
+            "{\"_id\":1,\"d\":1.2345678901234567890123,\"t\":{\"$date\":\"2026-01-01T00:00:00.123456Z\"}}",
+            "");
+    var ran = files.cli.run("client export --format mongo --canonical -c " + name).ok();
+    assertThat(text(ran)).contains("{\"$numberDecimal\":\"1.2345678901234567890123\"}");
+    assertThat(ran.err()).contains("t has times that are finer");
+  }
+
+  @Test
+  void givenARoundIntegerOfR_whenTheTypeIsCreated_thenItIsAnInt() throws IOException {
+    assertThat(files.documents(created("n\n5\n1e+05\n", ""), "n"))
+        .containsExactly("{'n':100000}", "{'n':5}");
+  }
+
+  @Test
+  void givenASplitTableOfPandas_whenImported_thenAWarningNamesTheOrientation() {
+    String file = "{\"columns\":[\"a\"],\"index\":[0],\"data\":[[1]]}";
+    assertThat(files.load(files.newName(), file, "--create").ok().err()).contains("orient=");
+  }
+
+  @Test
+  void givenAUnitInAHeader_whenItFillsAStoredField_thenANoteNamesIt() {
+    assertThat(files.load(created("Price ($)\n1\n", ""), "Price (\u20ac)\n2\n", "").ok().err())
+        .contains("fills the field Price");
   }
 
   @Test

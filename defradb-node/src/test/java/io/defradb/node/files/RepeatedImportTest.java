@@ -234,6 +234,49 @@ class RepeatedImportTest {
     assertThat(rows(name)).containsExactly("cake,", "tea,1");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {GENERATED, GENERATED_KEY})
+  void givenAFirstRowThatWasTakenForTheHeader_whenImportedWithColumns_thenOnlyItIsAdded(
+      String fields) {
+    String name = files.add(fields);
+    String file = "tea,1\ncake,2\nmilk,3\n";
+    files.load(name, file, "--rename tea=item,1=qty").ok();
+    assertThat(files.load(name, file, "--columns item,qty").error()).contains("other flags");
+    files.load(name, file, "--columns item,qty --skip-existing").ok();
+    files.load(name, file, "--columns item,qty --skip-existing").ok();
+    assertThat(rows(name)).containsExactly("cake,2", "milk,3", "tea,1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    GENERATED + ",--skip-existing",
+    GENERATED_KEY + ",--skip-existing",
+    GENERATED_KEY + ",--match item --upsert"
+  })
+  void givenTwoTablesInOneFile_whenImportedInTurn_thenBothAreStoredOnce(String fields, String flags)
+      throws IOException {
+    String name = files.add(fields);
+    String file = FILE + "item,qty\nmilk,3\nrice,4\n";
+    files.load(name, file, "--skip-last 3").ok();
+    assertThat(files.load(name, file, "--skip 3 --upsert").error()).contains("other flags");
+    files.load(name, file, "--skip 3 " + flags).ok();
+    for (String table : List.of("--skip 3", "--skip-last 3")) {
+      assertThat(counts(files.load(name, file, table).ok())).containsExactly(2, 0, 2, 0);
+    }
+    assertThat(rows(name)).containsExactly("cake,2", "milk,3", "rice,4", "tea,1");
+  }
+
+  @Test
+  void givenAnAddedRowOfAnExport_whenCorrectedAndImportedAgain_thenItIsNotDoubled() {
+    String name = imported(GENERATED);
+    String export = files.export(name, "--format csv --fields item,qty,rowID");
+    files.load(name, export + "milk,3,\n", "--upsert").ok();
+    assertThat(files.load(name, export + "milk,4,\n", "--upsert").error())
+        .contains("could correct");
+    files.load(name, export + "milk,4,\n", "--match item --upsert").ok();
+    assertThat(rows(name)).containsExactly("cake,2", "milk,4", "tea,1");
+  }
+
   @Test
   void givenEditedDocuments_whenTheFileIsRepeated_thenTheEditsStay() {
     String name = imported(GENERATED);

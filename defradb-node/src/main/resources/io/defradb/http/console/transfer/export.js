@@ -38,10 +38,11 @@ export function openExport({ collection, fields, conditions }) {
       guardedCells += cell === text ? 0 : 1;
       return cell;
     };
-    const { parts, rows } = await transact(true, (transaction) => write({ collection, fields, conditions }, { ...FORMATS[extension], guard }, { transaction, signal }, report));
+    const { parts, rows, hidable } = await transact(true, (transaction) => write({ collection, fields, conditions }, { ...FORMATS[extension], guard }, { transaction, signal }, report));
     download(`${collection.name}.${extension}`, parts);
     const guards = guardedCells ? ` ${counted(guardedCells, 'cell')} got an apostrophe, so that spreadsheets run no formula.` : '';
-    notify(`Exported ${counted(rows, 'document')}.${guards}`);
+    const hidden = [...hidable].map((name) => ` ${name} is protected, and its empty values may be hidden from you.`).join('');
+    notify(`Exported ${counted(rows, 'document')}.${guards}${hidden}`);
   };
   openDialog({ title: `Export ${collection.name}`, content: [element('p', {}, `The file will have ${scope}.`), labelled('Format', format), verbatim, progress], action: 'Export', submit });
 }
@@ -51,15 +52,17 @@ async function write(selection, format, options, report) {
   const { isView } = selection.collection;
   const fields = [...(isView ? [] : [{ name: '_docID', type: 'ID' }]), ...selection.fields];
   const parts = [format.begin?.(fields) ?? ''];
+  const hidable = new Set();
   let [cursor, limit, rows, bytes] = [null, FIRST_PAGE_ROWS, 0, 0];
   for (;;) {
     const page = await (isView ? readRows(selection, rows, limit, options) : readPage(selection, cursor, limit, options));
     const blob = new Blob([page.map((row, i) => format.row(row, fields, rows + i === 0, format.guard)).join('')]);
     parts.push(blob);
+    fields.filter(({ name, isProtected }) => isProtected && page.some((row) => row[name] === null)).forEach(({ name }) => hidable.add(name));
     rows += page.length;
     bytes += blob.size;
     if (page.length < limit) {
-      return { parts: [...parts, format.end ?? ''], rows };
+      return { parts: [...parts, format.end ?? ''], rows, hidable };
     }
     if (bytes > FILE_BYTES_MAX) {
       throw new Error('The file would exceed 1 GB. Use defradb client export instead.');
@@ -70,7 +73,7 @@ async function write(selection, format, options, report) {
   }
 }
 
-/** Null is an empty cell, and an empty text is `""`. */
+/** Null is an empty cell, and an empty text is `""`. Quotes also keep the blanks that an import removes around a cell. */
 function csvLine(cells) {
-  return `${Papa.unparse([cells], { quotes: (text) => text === '' || /[;\t]/.test(text) })}\n`;
+  return `${Papa.unparse([cells], { quotes: (text) => text === '' || /[;\t]|^[\s\x1c-\x1f]|[\s\x1c-\x1f]$/.test(text) })}\n`;
 }

@@ -62,11 +62,11 @@ export async function findRepeats(collection, drafts, { fields, indexField, repe
   if (!repeats && equal.length && (idFields.length || compared.length < collection.fields.length || equal.length < anonymous.length)) {
     ask(`${count(equal.length)} of the ${counted(drafts.length, 'row')}.${indexField ? ' The unnamed first column is not compared.' : ''}`);
   }
-  if (anonymous.length === drafts.length && equal.length < Math.min(unnamedDocuments, drafts.length)) {
+  if (equal.length < Math.min(unnamedDocuments, anonymous.length)) {
     if (!repeats) {
       ask(`${counted(unnamedDocuments, 'document')}, and the file does not say whether it corrects them.`);
     }
-    if (repeats === 'update') {
+    if (repeats === 'update' && anonymous.length === drafts.length) {
       throw new RepeatQuestion('The rows have no IDs of stored documents. Choose the columns that identify a row.');
     }
   }

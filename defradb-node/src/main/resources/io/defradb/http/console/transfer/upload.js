@@ -4,6 +4,7 @@ import { ask } from '../api/http.js';
 import { objectText, parse } from '../api/json.js';
 import { isNumeric, toJson } from '../api/values.js';
 import { checkCodes } from './codes.js';
+import { checkLosses, isInexactDouble } from './losses.js';
 import { isCode, withOffset } from './notation.js';
 import { checkLinks, isKey, keyFields, loadRelations, UnknownKey } from './relations.js';
 import { findRepeats, RepeatQuestion } from './repeats.js';
@@ -27,7 +28,7 @@ export class Upload {
 
   /**
    * `options.fields` maps the columns that are imported to their fields. `decimalMark` is null for JSON, whose cells are not texts.
-   * `readsCodes` allows numbers such as 007. The other options are those of `checkCodes` and `findRepeats`.
+   * `readsCodes` allows numbers such as 007. The other options are those of `checkCodes`, `checkLosses` and `findRepeats`.
    */
   constructor(collection, options, onProgress) {
     Object.assign(this, { collection, options, onProgress });
@@ -39,6 +40,7 @@ export class Upload {
     let { drafts, waiting } = await this.convertAll(rows, signal);
     await checkCodes(this.collection, drafts, this.options, signal);
     await findRepeats(this.collection, drafts, this.options, signal);
+    await checkLosses(this.collection, drafts, this.options, signal);
     await this.storeAll(drafts, signal);
     const refersToItself = this.collection.fields.some(({ target }) => target === this.collection);
     while (refersToItself && drafts.length && waiting.length) { // these rows can name the rows that were just stored
@@ -139,6 +141,9 @@ export class Upload {
     const { decimalMark, readsCodes } = this.options;
     if (!readsCodes && isCode(field, cell)) {
       throw new Error(`${field.name} would store ${JSON.stringify(cell)} as a number, but it could be a code. Choose a String field, or read codes as numbers.`);
+    }
+    if (field.type === 'Int' && isInexactDouble(typeof cell === 'string' ? cell.trim().replace(',', '.') : JSON.stringify(cell))) {
+      throw new Error(`${field.name} has ${JSON.stringify(cell)}, which was a floating-point number and may have lost digits. Save the column as text.`);
     }
     if (cell === null || (!decimalMark && (field.type !== 'DateTime' || typeof cell !== 'string'))) {
       return JSON.stringify(cell);

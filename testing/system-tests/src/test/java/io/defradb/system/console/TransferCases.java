@@ -3,6 +3,8 @@ package io.defradb.system.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.client.DefraClient;
+import io.defradb.testing.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
@@ -301,6 +304,78 @@ interface TransferCases extends ConsoleCases {
             page().files.resolve("twins.ndjson"), "{\"a\":{\"a\":\"a\"}}\n{\"a\":{},\"a\":2}\n"));
     page().expect("#result", "1 stored");
     page().expect("#result .problem", "line 2: An object has the field \"a\" twice");
+  }
+
+  @Test
+  default void givenRoundedIntegers_whenTheyAreKeysOrUpdates_thenTheirRowsAreRejected()
+      throws Exception {
+    shop().node.addSchema("type Card { k: Int @key s: String n: Int }");
+    page().go("documents/Card");
+    Path file = page().files.resolve("cards.csv");
+    submit(
+        Files.writeString(
+            file, "k,s\n1,4006381333931123456\n4006381333931123456,\"Tokyo\u3000\"\n"));
+    page().expect("#notice", "2 stored");
+
+    choose(
+        Files.writeString(
+            file,
+            "k,s,n\n1,4.00638E+18,\n4006381333931120000,a,\n2,b,9876543210987652.0\n3,c,1.0\n"));
+    page().expect("dialog", "The file has 4 rows");
+    page().see("dialog [type=checkbox]:not([id])").click();
+    page().click("dialog .main");
+
+    page().expect("#notice", "1 stored, 0 existed already, 3 rejected");
+    page().expect("#result", "4.00638E+18 is the stored 4006381333931123456");
+    page().expect("#result", "line 3: k is that of the document");
+    page().expect("#result", "floating-point number");
+    page().see("dialog .main").sendKeys(Keys.ESCAPE);
+    page().click("#export");
+    page().confirm();
+    Path export = page().files.resolve("Card.csv");
+    page()
+        .eventually(
+            () ->
+                assertThat(export)
+                    .content(StandardCharsets.UTF_8)
+                    .contains(",4006381333931123456", "\"Tokyo\u3000\""));
+  }
+
+  @Test
+  default void givenAProtectedField_whenEmptyInAFile_thenImportAndExportNameIt(@TempDir Path home)
+      throws Exception {
+    String address = "127.0.0.1:" + FreePorts.next();
+    shop()
+        .newcomer
+        .start(
+            "defradb start --store memory --no-keyring --no-p2p --document-acp-type local --rootdir %s --url %s"
+                .formatted(home, address));
+    String token = Shop.ownerToken(address);
+    try (DefraClient owner = Shop.login(address, token)) {
+      owner.addSchema(
+          "type Pay @policy(id: %s, resource: \"memo\") { k: Int @key sum: Int @permission(read: \"update\") }"
+              .formatted(
+                  Shop.send(owner, "POST", "/acp/document/policy", LoginCases.POLICY)
+                      .get("PolicyID")));
+      Shop.create(owner, "Pay", "k:1 sum:7000");
+      page().driver.get("http://" + address + "/#documents/Pay");
+      page().click("#caller");
+      page().type("#token", token + Keys.ENTER);
+      page().expect(".title", "1 document");
+      choose(Files.writeString(page().files.resolve("wages.csv"), "k,sum\n1,\n"));
+      page().see("dialog [type=checkbox]:not([id])").click();
+      page().click("dialog .main");
+      page().expect("dialog .problem", "sum has no value in line 2, but is protected");
+      assertThat(Shop.query(owner, "{Pay{sum}}").at("/Pay/0/sum").asInt()).isEqualTo(7000);
+
+      page().confirm();
+      page().click("#export");
+      page().confirm();
+
+      page().expect("#notice", "sum is protected, and its empty values may be hidden");
+    } finally {
+      page().driver.get("http://" + shop().address + "/#collections");
+    }
   }
 
   private void submit(Path file) {
