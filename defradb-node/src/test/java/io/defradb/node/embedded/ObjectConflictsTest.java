@@ -362,4 +362,61 @@ class ObjectConflictsTest {
       assertThat(sync.status().warnings()).extracting(SyncProblem::cause).contains("unique_index");
     }
   }
+
+  @Test
+  void givenTwoReplacementsOfOneElement_whenMerged_thenOnlyThoseOfAListAreAConflict()
+      throws Exception {
+    BlockingQueue<Conflict<Trip>> conflicts = new LinkedBlockingQueue<>();
+    trips(0).mergeConflicts(conflicts::add);
+    trips(1).mergeConflicts();
+    trips(0).save(new Trip(1, List.of("Ann", "Bob", "Cy"), Set.of("a"), null, null, 0));
+    sync(0, 1);
+
+    trips(0).save(new Trip(1, List.of("Ann", "Dee", "Cy"), Set.of("b"), null, null, 0));
+    trips(1).save(new Trip(1, List.of("Ann", "Eve", "Cy"), Set.of("c"), null, null, 0));
+
+    assertThat(sync(0, 1)).containsExactly("conflict");
+    sync(0);
+    assertThat(conflicts).singleElement().extracting(Conflict::fields).isEqualTo(List.of("items"));
+    assertThat(trips(0).get(1).orElseThrow().tags).containsOnly("b", "c");
+  }
+
+  @Test
+  void givenAConflictThatALaterCommitFollows_whenANewDeviceResolves_thenNothingChanges()
+      throws Exception {
+    trips(0).save(new Trip(1, null, Set.of("ann"), null, null, 0));
+    sync(0, 1);
+    trips(0).save(new Trip(1, null, Set.of("ann", "bob"), null, null, 0));
+    trips(1).save(new Trip(1, null, Set.of("ann", "eve"), null, null, 0));
+    sync(0, 1, 0);
+    Trip accepted = trips(0).update(1, it -> it.at("Lund", "Main"));
+    sync(0);
+    BlockingQueue<Conflict<Trip>> conflicts = new LinkedBlockingQueue<>();
+
+    trips(2).mergeConflicts(conflicts::add);
+    sync(2);
+
+    assertThat(trips(2).update(1, it -> it.at("Oslo", "Main")))
+        .isEqualTo(accepted.at("Oslo", "Main"));
+    assertThat(conflicts).isEmpty();
+  }
+
+  @Test
+  void givenThreeWriters_whenAnEditLosesInTheMergeOfAPeer_thenItsWriterGetsTheConflict()
+      throws Exception {
+    BlockingQueue<Conflict<Trip>> conflicts = new LinkedBlockingQueue<>();
+    trips(0).mergeConflicts(conflicts::add);
+    trips(1).mergeConflicts();
+    trips(2).mergeConflicts();
+    Trip base = trips(0).save(new Trip(1, 0));
+    sync(0, 1, 2);
+
+    trips(0).save(base.at("Oslo", "Park"));
+    trips(1).save(base.at("Riga", "Main"));
+    trips(2).save(base.at("Lund", "Park"));
+    sync(0, 1, 2, 0);
+
+    assertThat(trips(0).get(1)).contains(base.at("Riga", "Park"));
+    assertThat(conflicts).anyMatch(it -> it.lost().place.city.equals("Oslo"));
+  }
 }

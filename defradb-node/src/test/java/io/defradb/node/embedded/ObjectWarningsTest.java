@@ -12,6 +12,8 @@ import io.defradb.objects.CollectionName;
 import io.defradb.objects.Counter;
 import io.defradb.objects.Id;
 import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,5 +103,43 @@ class ObjectWarningsTest {
     }
 
     assertThat(logged("Page.views")).hasSize(2).allMatch(it -> it.contains("exportHistoryTo"));
+  }
+
+  @CollectionName("Order")
+  record OldOrder(@Id int id, OldLine line, byte size, LocalDate day) {}
+
+  @CollectionName("Order")
+  record NewOrder(@Id int id, NewLine line, int size, LocalDateTime day) {}
+
+  @Test
+  void givenANestedObjectWithUnknownProperties_whenAllKnownValuesChange_thenTheWriteIsLogged() {
+    var older = database.collection(OldOrder.class);
+    database
+        .collection(NewOrder.class)
+        .save(new NewOrder(1, new NewLine("egg", 2, "egg"), 1, null));
+
+    older.save(new OldOrder(1, new OldLine("egg", 3), (byte) 1, null));
+    assertThat(logged("wrong object")).isEmpty();
+    older.save(new OldOrder(1, new OldLine("soap", 1), (byte) 1, null));
+
+    assertThat(logged("wrong object")).hasSize(1);
+  }
+
+  @Test
+  void givenValuesThatTheClassCannotHold_whenRead_thenEachFieldIsLoggedOnce() {
+    var older = database.collection(OldOrder.class);
+    var newer = database.collection(NewOrder.class);
+    newer.save(new NewOrder(1, null, 100, LocalDateTime.of(2026, 1, 10, 0, 0)));
+    older.list();
+    assertThat(logged("another value")).isEmpty();
+    newer.save(new NewOrder(2, null, 200, LocalDateTime.of(2026, 1, 10, 13, 14)));
+
+    older.list();
+    older.list();
+
+    assertThat(logged("another value"))
+        .hasSize(2)
+        .anyMatch(it -> it.contains("Order.size"))
+        .anyMatch(it -> it.contains("Order.day"));
   }
 }

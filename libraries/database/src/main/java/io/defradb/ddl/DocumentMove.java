@@ -73,7 +73,9 @@ final class DocumentMove {
         throw new DefraException(
             ErrorCode.INVALID_SCHEMA,
             "this collection has documents and another ID than the peer's: pull with --move-documents"
-                + " (in a sync: moveDocuments()) to give them new DocIDs in the peer's collection, or drop it",
+                + " (in a sync: moveDocuments()) to give them new DocIDs in the peer's collection, or drop it."
+                + " If the peer is a new hub, instead let it pull the type from this database,"
+                + " or drop its type and add the schema of each version in order",
             "Name",
             old.name());
       }

@@ -13,15 +13,18 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.objects.CollectionName;
 import io.defradb.objects.Counter;
+import io.defradb.objects.Filters;
 import io.defradb.objects.GeneratedId;
 import io.defradb.objects.Id;
 import io.defradb.objects.StaleObjectException;
 import java.time.Instant;
 import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -430,5 +433,144 @@ public class ObjectVersionsTest extends ObjectStoreTests {
 
     assertThatThrownBy(() -> renamed.increment(1, RenamedLogin::total, 1))
         .hasMessageContaining("@JsonProperty");
+  }
+
+  record OldChore(String id, String text, boolean done) {}
+
+  record NewChore(String id, String text, boolean done, String note) {}
+
+  @CollectionName("Plan")
+  record OldPlan(
+      @Id int id, List<OldChore> open, List<OldChore> done, Map<String, OldChore> days) {}
+
+  @CollectionName("Plan")
+  record NewPlan(
+      @Id int id, List<NewChore> open, List<NewChore> done, Map<String, NewChore> days) {}
+
+  @Test
+  void givenObjectsWithIds_whenMovedAndEditedAtOnce_thenUnknownPropertiesFollow() {
+    var newer = store.collection(NewPlan.class);
+    newer.save(
+        new NewPlan(
+            1,
+            List.of(new NewChore("p", "paint", false, "red")),
+            null,
+            Map.of("mon", new NewChore("w", "wash", false, "hot"))));
+
+    store
+        .collection(OldPlan.class)
+        .save(
+            new OldPlan(
+                1,
+                List.of(),
+                List.of(new OldChore("p", "paint", true)),
+                Map.of("tue", new OldChore("w", "wash", true))));
+
+    assertThat(newer.get(1))
+        .contains(
+            new NewPlan(
+                1,
+                List.of(),
+                List.of(new NewChore("p", "paint", true, "red")),
+                Map.of("tue", new NewChore("w", "wash", true, "hot"))));
+  }
+
+  @Test
+  void givenObjectsWithoutIds_whenMovedAndEditedAtOnce_thenTheWriteIsRejected() {
+    var older = store.collection(OldPlan.class);
+    store
+        .collection(NewPlan.class)
+        .save(
+            new NewPlan(
+                1,
+                List.of(new NewChore(null, "paint", false, "red")),
+                List.of(),
+                Map.of("mon", new NewChore(null, "wash", false, "hot"))));
+
+    assertThatThrownBy(
+            () ->
+                older.update(
+                    1,
+                    it ->
+                        new OldPlan(
+                            1, List.of(), List.of(new OldChore(null, "paint", true)), it.days)))
+        .hasMessageContaining("changed or replaced");
+    assertThatThrownBy(
+            () ->
+                older.update(
+                    1,
+                    it ->
+                        new OldPlan(
+                            1, it.open, it.done, Map.of("tue", new OldChore(null, "wash", true)))))
+        .hasMessageContaining("changed or replaced");
+  }
+
+  record OldAddress(int no, String city) {}
+
+  record NewAddress(@JsonAlias("no") int number, String city) {}
+
+  @CollectionName("Site")
+  record OldSite(@Id int id, OldAddress address) {}
+
+  @CollectionName("Site")
+  record NewSite(@Id int id, NewAddress address) {}
+
+  @Test
+  void givenAnAbsentNestedProperty_whenItsSiblingIsChanged_thenItsDefaultIsNotWritten() {
+    var newer = store.collection(NewSite.class);
+    newer.save(new NewSite(1, new NewAddress(5, "Oslo")));
+
+    store.collection(OldSite.class).save(new OldSite(1, new OldAddress(0, "Moss")));
+
+    assertThat(newer.get(1)).contains(new NewSite(1, new NewAddress(5, "Moss")));
+  }
+
+  @CollectionName("Stock")
+  record OldStock(@Id int id, int qty, String title) {}
+
+  @CollectionName("Stock")
+  record NewStock(@Id int id, @JsonAlias("qty") int amount, String title) {}
+
+  @Test
+  void givenAnUnsetPrimitive_whenAnotherFieldIsSaved_thenItsDefaultIsNotWritten() {
+    var newer = store.collection(NewStock.class);
+    newer.save(new NewStock(1, 5, "a"));
+
+    store.collection(OldStock.class).save(new OldStock(1, 0, "b"));
+
+    assertThat(newer.get(1)).contains(new NewStock(1, 5, "b"));
+  }
+
+  @CollectionName("Meeting")
+  record OldMeeting(@Id String id, String title, Instant at) {}
+
+  @CollectionName("Meeting")
+  record NewMeeting(@Id UUID id, String title, OffsetDateTime at) {}
+
+  @Test
+  void givenATimeWithAnOffset_whenAnotherFieldIsSavedWithItsInstant_thenTheOffsetStays() {
+    var newer = store.collection(NewMeeting.class);
+    var at = OffsetDateTime.parse("2026-03-01T10:00:00+05:30");
+    UUID id = newer.save(new NewMeeting(null, "a", at)).id;
+
+    store.collection(OldMeeting.class).save(new OldMeeting(id.toString(), "b", at.toInstant()));
+
+    assertThat(newer.get(id)).contains(new NewMeeting(id, "b", at));
+  }
+
+  @Test
+  void givenAnIdThatTheClassReadsAsAnother_thenTheObjectIsUnreadable() {
+    store
+        .collection(OldMeeting.class)
+        .save(new OldMeeting("ABCDEF00-0000-4000-8000-000000000000", "a", null));
+    var newer = store.collection(NewMeeting.class);
+
+    assertThat(newer.list()).isEmpty();
+    assertThat(newer.unreadable()).hasSize(1);
+  }
+
+  @Test
+  void givenANullElement_whenAConditionIsCreated_thenTheErrorNamesTheRemedy() {
+    assertThatThrownBy(() -> Filters.contains(Terse::tags, null)).hasMessageContaining("matching");
   }
 }

@@ -1,5 +1,7 @@
 package io.defradb.objects;
 
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -36,38 +38,38 @@ public final class Filters {
 
   /** Requires a greater value. */
   public static <T, V extends @Nullable Object> Filter<T> gt(Property<T, V> property, V value) {
-    return compare(property, Filter.Operator.GT, List.of(value));
+    return compare(property, Filter.Operator.GT, operand(value));
   }
 
   /** Requires a greater or equal value. */
   public static <T, V extends @Nullable Object> Filter<T> ge(Property<T, V> property, V value) {
-    return compare(property, Filter.Operator.GE, List.of(value));
+    return compare(property, Filter.Operator.GE, operand(value));
   }
 
   /** Requires a smaller value. */
   public static <T, V extends @Nullable Object> Filter<T> lt(Property<T, V> property, V value) {
-    return compare(property, Filter.Operator.LT, List.of(value));
+    return compare(property, Filter.Operator.LT, operand(value));
   }
 
   /** Requires a smaller or equal value. */
   public static <T, V extends @Nullable Object> Filter<T> le(Property<T, V> property, V value) {
-    return compare(property, Filter.Operator.LE, List.of(value));
+    return compare(property, Filter.Operator.LE, operand(value));
   }
 
   /** Requires a list or set with an element. */
   public static <T, E> Filter<T> contains(
       Property<T, ? extends @Nullable Collection<E>> property, E element) {
-    return compare(property, Filter.Operator.CONTAINS, List.of(element));
+    return compare(property, Filter.Operator.CONTAINS, operand(element));
   }
 
   /** Requires a string with a prefix, which has no wildcards. */
   public static <T> Filter<T> startsWith(Property<T, @Nullable String> property, String prefix) {
-    return compare(property, Filter.Operator.STARTS_WITH, List.of(prefix));
+    return compare(property, Filter.Operator.STARTS_WITH, operand(prefix));
   }
 
   /** Requires a string with a substring, which has no wildcards. */
   public static <T> Filter<T> containsText(Property<T, @Nullable String> property, String text) {
-    return compare(property, Filter.Operator.CONTAINS_TEXT, List.of(text));
+    return compare(property, Filter.Operator.CONTAINS_TEXT, operand(text));
   }
 
   /** Requires a linked object that meets a condition. */
@@ -89,6 +91,15 @@ public final class Filters {
   /** Requires that a condition does not hold. */
   public static <T> Filter<T> not(Filter<T> filter) {
     return new Filter.Not<>(filter);
+  }
+
+  private static List<Object> operand(@Nullable Object value) {
+    if (value == null) {
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT,
+          "this condition cannot compare with null; use eq, ne, in or matching");
+    }
+    return List.of(value);
   }
 
   private static <T> Filter<T> compare(

@@ -147,6 +147,39 @@ final class CommitGraph {
     return found;
   }
 
+  /**
+   * Returns whether one later commit follows all of some concurrent commits of the document or of a
+   * field. It is false if the history does not tell.
+   */
+  boolean areFollowed(List<Commit> concurrent) {
+    List<Commit> heads = heads("_C");
+    try {
+      return heads.size() == 1 || heads.stream().anyMatch(head -> follows(head, concurrent));
+    } catch (IncompleteException unknown) {
+      return false;
+    }
+  }
+
+  private boolean follows(Commit head, List<Commit> earlier) {
+    Set<String> missing = new HashSet<>();
+    earlier.forEach(it -> missing.add(it.cid));
+    long lowest = earlier.stream().mapToLong(Commit::height).min().orElse(0);
+    Set<String> reached = new HashSet<>();
+    Deque<Commit> open = new ArrayDeque<>(List.of(head));
+    while (!open.isEmpty() && !missing.isEmpty()) {
+      Commit next = open.remove();
+      for (String cid : next.parents) {
+        if (next.height > lowest && reached.add(cid)) {
+          Commit parent = get(cid);
+          missing.remove(cid);
+          parent.fields.values().forEach(missing::remove);
+          open.add(parent);
+        }
+      }
+    }
+    return missing.isEmpty();
+  }
+
   /** Returns those of some commits that another of them follows. */
   Set<String> superseded(Set<String> cids) {
     Deque<Commit> open = new ArrayDeque<>();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Merges the concurrent versions of a field. The result depends only on the field's commits, so
@@ -34,8 +35,14 @@ record ConflictMerger(DocumentStore store, ObjectLoader<?> loader) {
         && !field.valueClass().isArray();
   }
 
-  /** Writes the merged values of a document, and returns its new state; empty if it is deleted. */
-  Optional<Row> resolve(String docId) {
+  /**
+   * Writes the merged values of a document, and returns its new state; empty if it is deleted.
+   * Versions that a later commit has followed are left to their writers, who may have accepted the
+   * result.
+   *
+   * @param ownFields the fields of which this database has written one of the versions
+   */
+  Optional<Row> resolve(String docId, Set<String> ownFields) {
     return new Requests(store)
         .byDocIds(loader.mapping.name(), loader.fields(store), List.of(docId)).stream()
             .findAny()
@@ -44,7 +51,9 @@ record ConflictMerger(DocumentStore store, ObjectLoader<?> loader) {
                   Map<String, Value> changes = new HashMap<>();
                   loader.mapping.fields().stream()
                       .filter(ConflictMerger::isMergeable)
-                      .forEach(field -> changes.put(field.name(), merged(row, field)));
+                      .forEach(
+                          field ->
+                              changes.put(field.name(), merged(row, field, ownFields::contains)));
                   loader
                       .mapping
                       .absent()
@@ -69,11 +78,16 @@ record ConflictMerger(DocumentStore store, ObjectLoader<?> loader) {
    * merged value.
    */
   Value merged(Row row, MappedField field) {
+    return merged(row, field, any -> true);
+  }
+
+  private Value merged(Row row, MappedField field, Predicate<String> isOwn) {
     String name = sharedName(row, field.name());
     Value current = row.values().getOrDefault(name, Value.NULL);
     var graph = new CommitGraph(store, row.docId());
     List<Commit> heads = graph.heads(name);
-    if (heads.size() < 2) {
+    if (heads.size() < 2
+        || (!isOwn.test(name) && !isOwn.test(field.name()) && graph.areFollowed(heads))) {
       return current;
     }
     try {
@@ -89,10 +103,11 @@ record ConflictMerger(DocumentStore store, ObjectLoader<?> loader) {
   }
 
   /**
-   * Returns whether two commits of a document have added equal elements to a list in a field, so
-   * that the merge has only one of them. The class decides what is a list and what is a set.
+   * Returns whether two commits of a document have added equal elements to a list in a field, or
+   * have replaced the same element. The class decides what is a list and what is a set.
    */
-  boolean unitesElements(Row row, String field, CommitGraph graph, String keptCid, String lostCid) {
+  boolean contestElements(
+      Row row, String field, CommitGraph graph, String keptCid, String lostCid) {
     FieldKind kind = loader.fields(store).get(field);
     if (kind == null || (kind != FieldKind.JSON && !kind.isArray())) {
       return false;
@@ -110,7 +125,7 @@ record ConflictMerger(DocumentStore store, ObjectLoader<?> loader) {
       Value winner = versions.merge(kept, 0);
       Value loser = versions.merge(List.of(lost), 0);
       Value united = new ThreeWayMerge().of(ancestor, winner, loser);
-      Value complete = ThreeWayMerge.keepingEqualAdditions().of(ancestor, winner, loser);
+      Value complete = ThreeWayMerge.repeatingContestedAdditions().of(ancestor, winner, loser);
       return !united.equals(complete)
           && !seen(loader, row, field, united).equals(seen(loader, row, field, complete));
     } catch (IncompleteException unknown) {

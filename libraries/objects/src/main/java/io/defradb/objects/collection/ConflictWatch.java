@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +87,9 @@ final class ConflictWatch<T> extends FeedWatch {
     }
   }
 
-  private List<Conflict<T>> ofUpdate(Map<?, ?> entry, String docId, List<Map<?, ?>> conflicts) {
+  private List<Conflict<T>> ofUpdate(Map<?, ?> entry, String docId, List<Map<?, ?>> all) {
+    List<Map<?, ?>> conflicts =
+        "create".equals(entry.get("op")) ? withoutFollowed(docId, all) : all;
     if (conflicts.isEmpty()) {
       return List.of();
     }
@@ -93,9 +97,16 @@ final class ConflictWatch<T> extends FeedWatch {
     if (entry.get("deleted") != null) {
       live = Optional.empty();
     } else if (isMerging) {
+      Set<String> ownFields =
+          conflicts.stream()
+              .filter(
+                  it -> !LostValues.isReceived(it, "kept") || !LostValues.isReceived(it, "lost"))
+              .map(it -> String.valueOf(it.get("field")))
+              .collect(Collectors.toSet());
       live =
           Retries.transact(
-              store, transaction -> new ConflictMerger(transaction, loader).resolve(docId));
+              store,
+              transaction -> new ConflictMerger(transaction, loader).resolve(docId, ownFields));
     } else if (entry.get("after") instanceof Map<?, ?> after) {
       live = Optional.of(new Row(docId, Row.of(after, loader.fields(store)).values()));
     } else {
@@ -105,6 +116,25 @@ final class ConflictWatch<T> extends FeedWatch {
             () -> reportedHeads.contains(entry.get("cid")) ? Optional.empty() : read(docId, true))
         .map(kept -> new LostValues<>(store, loader, kept).of(conflicts, live.isEmpty(), isMerging))
         .orElse(List.of());
+  }
+
+  /** Omits the past conflicts of a document that has just arrived. */
+  private List<Map<?, ?>> withoutFollowed(String docId, List<Map<?, ?>> conflicts) {
+    var graph = new CommitGraph(store, docId);
+    try {
+      return conflicts.stream()
+          .filter(
+              it ->
+                  !(it.get("kept") instanceof Map<?, ?> kept
+                      && it.get("lost") instanceof Map<?, ?> lost
+                      && graph.areFollowed(
+                          List.of(
+                              graph.get(String.valueOf(kept.get("cid"))),
+                              graph.get(String.valueOf(lost.get("cid")))))))
+          .toList();
+    } catch (CommitGraph.IncompleteException unknown) {
+      return conflicts;
+    }
   }
 
   private List<Conflict<T>> ofDeletion(String docId) {

@@ -31,6 +31,9 @@ final class LostValues<T> {
   private final Map<String, FieldKind> kinds;
   private final Map<Set<String>, Optional<Row>> ancestors = new HashMap<>();
 
+  /** The CIDs of the commits in conflict that were written by peers. */
+  private final Set<String> received = new HashSet<>();
+
   private record Loss(String field, Value value, String keptCid, String lostCid) {}
 
   LostValues(DocumentStore store, ObjectLoader<T> loader, Row kept) {
@@ -93,6 +96,12 @@ final class LostValues<T> {
       if (kind != null
           && conflict.get("lost") instanceof Map<?, ?> lost
           && conflict.get("kept") instanceof Map<?, ?> won) {
+        if (isReceived(conflict, "kept")) {
+          received.add(String.valueOf(won.get("cid")));
+        }
+        if (isReceived(conflict, "lost")) {
+          received.add(String.valueOf(lost.get("cid")));
+        }
         losses
             .computeIfAbsent(field, any -> new ArrayList<>())
             .add(
@@ -107,16 +116,32 @@ final class LostValues<T> {
     return losses.values();
   }
 
-  /** Omits the values that their own writers have replaced. */
+  /**
+   * Returns whether a peer has written a side of a conflict, which is {@code kept} or {@code lost}.
+   */
+  static boolean isReceived(Map<?, ?> conflict, String side) {
+    return conflict.get(side) instanceof Map<?, ?> commit
+        && commit.get("origin") instanceof Map<?, ?> origin
+        && "remote".equals(origin.get("kind"));
+  }
+
+  /**
+   * Omits the values that their own writers have replaced. A peer's commit does not replace a value
+   * of this database, because it may be the merge in which that value has lost.
+   */
   private List<Loss> withoutSuperseded(List<Loss> losses) {
+    if (losses.size() == 1 || isCounter(losses.get(0))) {
+      return losses;
+    }
     try {
-      Set<String> replaced =
-          losses.size() == 1 || isCounter(losses.get(0))
-              ? Set.of()
-              : graph.superseded(
-                  losses.stream()
-                      .flatMap(it -> Stream.of(it.keptCid, it.lostCid))
-                      .collect(Collectors.toSet()));
+      Set<String> cids =
+          losses.stream()
+              .flatMap(it -> Stream.of(it.keptCid, it.lostCid))
+              .collect(Collectors.toCollection(HashSet::new));
+      Set<String> replaced = new HashSet<>(graph.superseded(cids));
+      replaced.retainAll(received);
+      cids.removeAll(received);
+      replaced.addAll(graph.superseded(cids));
       return losses.stream().filter(it -> !replaced.contains(it.lostCid)).toList();
     } catch (IncompleteException unknown) {
       return losses;
@@ -144,7 +169,7 @@ final class LostValues<T> {
                     .isPresent()))
         && !(isMerged
             && new ConflictMerger(store, loader)
-                .unitesElements(kept, loss.field, graph, loss.keptCid, loss.lostCid));
+                .contestElements(kept, loss.field, graph, loss.keptCid, loss.lostCid));
   }
 
   /**

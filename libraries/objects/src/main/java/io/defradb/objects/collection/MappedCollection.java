@@ -114,7 +114,7 @@ final class MappedCollection<T> extends MappedQuery<T> implements TypedCollectio
     return transaction.isMerging(name())
         ? loader
             .docId(transaction, key)
-            .flatMap(new ConflictMerger(transaction, loader)::resolve)
+            .flatMap(docId -> new ConflictMerger(transaction, loader).resolve(docId, Set.of()))
             .map(row -> loader.load(transaction, row))
         : loader.find(transaction, key);
   }

@@ -8,6 +8,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.objects.mapping.ClassMapping;
 import io.defradb.objects.mapping.MappedField;
 import io.defradb.objects.mapping.MappedRelation;
+import io.defradb.objects.mapping.ReadCheck;
 import io.defradb.objects.spi.DocumentStore;
 import io.defradb.objects.spi.Row;
 import io.defradb.objects.spi.StoredType;
@@ -30,6 +31,7 @@ final class ObjectLoader<T> {
   final ClassMapping<T> mapping;
   final Relations relations;
   private final Map<String, FieldKind> fields;
+  private final ReadCheck<T> readCheck;
 
   /** The DocIDs of the unreadable documents that were logged. */
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
@@ -43,6 +45,7 @@ final class ObjectLoader<T> {
   ObjectLoader(
       DocumentStore home, ClassMapping<T> mapping, Map<Class<?>, ObjectLoader<?>> related) {
     this.mapping = mapping;
+    this.readCheck = new ReadCheck<>(mapping);
     this.relations = new Relations(home, mapping, related);
     this.fields = new LinkedHashMap<>(mapping.kinds());
     for (MappedRelation link : mapping.links()) {
@@ -157,11 +160,13 @@ final class ObjectLoader<T> {
       }
       others.sources().add(row);
       try {
-        objects.add(
+        var loaded =
             new Loaded<>(
                 underCurrentNames(row, kinds),
                 mapping.decode(row, others.properties()),
-                others.sources()));
+                others.sources());
+        readCheck.check(loaded.row(), loaded.object());
+        objects.add(loaded);
       } catch (DefraException unreadable) {
         onUnreadable.accept(unreadable);
         logOnce(row);

@@ -12,8 +12,6 @@ import io.defradb.objects.mapping.MappedField;
 import io.defradb.objects.mapping.MappedRelation;
 import io.defradb.objects.spi.DocumentStore;
 import io.defradb.objects.spi.Row;
-import java.math.BigDecimal;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -41,9 +39,6 @@ final class ObjectSaver<T> {
           Double.class,
           Float.class,
           Boolean.class,
-          UUID.class,
-          BigDecimal.class,
-          Instant.class,
           byte[].class);
 
   private static final Value ZERO = new Value.Int(0);
@@ -84,7 +79,10 @@ final class ObjectSaver<T> {
     List<Draft<T>> drafts = objects.stream().map(this::draft).toList();
     if (isSelfContained
         && drafts.stream()
-            .allMatch(it -> (it.isNew || (isPlain && !hasIdZero(it))) && cleared(it).isEmpty())) {
+            .allMatch(
+                it ->
+                    (it.isNew || (isPlain && !hasIdZero(it) && !hasUnsetValue(it)))
+                        && cleared(it).isEmpty())) {
       return Retries.run(
           () -> {
             store.save(
@@ -135,6 +133,16 @@ final class ObjectSaver<T> {
 
   private boolean hasIdZero(Draft<T> draft) {
     return mapping.ids().size() == 1 && draft.value(mapping.ids().get(0).name()).equals(ZERO);
+  }
+
+  /** Returns whether a primitive is 0 or false, which must not be written to an unset field. */
+  private boolean hasUnsetValue(Draft<T> draft) {
+    return mapping.fields().stream()
+        .anyMatch(
+            it ->
+                !it.isId()
+                    && it.unsetValue() != null
+                    && it.unsetValue().equals(it.valueIn(draft.object)));
   }
 
   /** Returns the nulls that need a commit, because an unset field would be read as its default. */

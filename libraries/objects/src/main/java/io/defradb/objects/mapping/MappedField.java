@@ -4,7 +4,9 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -30,11 +32,13 @@ import java.lang.annotation.Annotation;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -227,6 +231,25 @@ public final class MappedField {
     } catch (IOException | IllegalArgumentException rejected) {
       return false;
     }
+  }
+
+  /** Returns whether the property can contain, at any depth, a value of one of some classes. */
+  boolean canContain(Set<Class<?>> classes) {
+    return canContain(type, classes, new HashSet<>());
+  }
+
+  private boolean canContain(JavaType part, Set<Class<?>> classes, Set<JavaType> visited) {
+    if (part.getContentType() != null) {
+      return visited.add(part) && canContain(part.getContentType(), classes, visited);
+    }
+    if (part.isPrimitive() || part.isEnumType() || ClassUtil.isJDKClass(part.getRawClass())) {
+      return classes.contains(part.getRawClass());
+    }
+    BeanDescription bean = mapper.getSerializationConfig().introspect(part);
+    return bean.getClassAnnotations().has(JsonTypeInfo.class)
+        || (visited.add(part)
+            && bean.findProperties().stream()
+                .anyMatch(it -> canContain(it.getPrimaryType(), classes, visited)));
   }
 
   private Class<?> singleClass() {

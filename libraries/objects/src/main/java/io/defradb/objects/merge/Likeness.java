@@ -25,6 +25,11 @@ record Likeness(int same, int different) {
     return sum;
   }
 
+  /** Returns whether there are values to compare, and all of them differ. */
+  boolean isDisjoint() {
+    return same == 0 && different > 0;
+  }
+
   private Likeness plus(Likeness other) {
     return new Likeness(same + other.same, different + other.different);
   }

@@ -6,12 +6,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Combines two values that were derived from a common ancestor. Where both have changed the same
@@ -22,21 +24,24 @@ public final class ThreeWayMerge {
   private static final Set<String> TYPE_PROPERTIES =
       Set.of("@type", "@class", "@c", "type", "kind");
 
-  private final boolean unitesEqualAdditions;
+  private final boolean repeatsContested;
   private boolean hasDropped;
 
   /** Creates the merge of all devices, in which an element that both sides have added is one. */
   public ThreeWayMerge() {
-    this(true);
+    this(false);
   }
 
-  private ThreeWayMerge(boolean unitesEqualAdditions) {
-    this.unitesEqualAdditions = unitesEqualAdditions;
+  private ThreeWayMerge(boolean repeatsContested) {
+    this.repeatsContested = repeatsContested;
   }
 
-  /** Returns a merge that keeps an element without an ID twice if both sides have added it. */
-  public static ThreeWayMerge keepingEqualAdditions() {
-    return new ThreeWayMerge(false);
+  /**
+   * Returns a merge that repeats the additions that are in conflict in a list, but not in a set:
+   * equal elements without an ID, and the replacements of one such element by both sides.
+   */
+  public static ThreeWayMerge repeatingContestedAdditions() {
+    return new ThreeWayMerge(true);
   }
 
   /** Returns whether a value has every change that another value has made to their ancestor. */
@@ -110,6 +115,12 @@ public final class ThreeWayMerge {
     var lost = new ElementMatch(ancestor, loser);
     List<Value> kept = new ArrayList<>(winner);
     Map<Integer, List<Value>> lostAdditions = additions(kept, won, loser, lost);
+    if (repeatsContested) {
+      for (int place : replacedByBoth(ancestor, winner.size(), won, lost)) {
+        lostAdditions.computeIfPresent(
+            place, (any, added) -> Stream.concat(added.stream(), added.stream()).toList());
+      }
+    }
     Deque<Integer> order = new ArrayDeque<>(order(won, lost));
     List<Value> result = new ArrayList<>();
     int previous = ElementMatch.NONE;
@@ -149,7 +160,7 @@ public final class ThreeWayMerge {
     Map<Value, Deque<Integer>> twins = new HashMap<>();
     IntStream.range(0, kept.size())
         .filter(j -> won.origin(j) == ElementMatch.NONE)
-        .filter(j -> unitesEqualAdditions || ElementMatch.id(kept.get(j)).isPresent())
+        .filter(j -> !repeatsContested || ElementMatch.id(kept.get(j)).isPresent())
         .forEach(
             j -> twins.computeIfAbsent(identity(kept.get(j)), any -> new ArrayDeque<>()).add(j));
     Map<Integer, List<Value>> additions = new HashMap<>();
@@ -168,6 +179,37 @@ public final class ThreeWayMerge {
       }
     }
     return additions;
+  }
+
+  /**
+   * Returns the shared elements after which both sides have removed an element without an ID, and
+   * the winner has added another.
+   */
+  private static Set<Integer> replacedByBoth(
+      List<Value> ancestor, int winnerSize, ElementMatch won, ElementMatch lost) {
+    Set<Integer> removals = new HashSet<>();
+    int previous = ElementMatch.NONE;
+    for (int i = 0; i < ancestor.size(); i++) {
+      boolean isInWinner = won.successor(i) != ElementMatch.NONE;
+      boolean isInLoser = lost.successor(i) != ElementMatch.NONE;
+      if (isInWinner && isInLoser) {
+        previous = i;
+      } else if (!isInWinner && !isInLoser && ElementMatch.id(ancestor.get(i)).isEmpty()) {
+        removals.add(previous);
+      }
+    }
+    Set<Integer> places = new HashSet<>();
+    previous = ElementMatch.NONE;
+    for (int j = 0; j < winnerSize; j++) {
+      int origin = won.origin(j);
+      if (origin == ElementMatch.NONE) {
+        places.add(previous);
+      } else if (lost.successor(origin) != ElementMatch.NONE) {
+        previous = origin;
+      }
+    }
+    places.retainAll(removals);
+    return places;
   }
 
   private static Value identity(Value element) {

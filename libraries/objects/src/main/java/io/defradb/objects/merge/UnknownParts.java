@@ -4,6 +4,7 @@ import io.defradb.document.Utf8Order;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.objects.merge.Departures.Departure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -31,6 +32,14 @@ public final class UnknownParts {
 
   /** The stored form of each object that has left another field of the document. */
   private final Map<Value, Value> elsewhere = new HashMap<>();
+
+  /** The objects that have left their places in this field, and were not edited there. */
+  private final Departures departed = new Departures();
+
+  private final Departures departedElsewhere = new Departures();
+
+  /** The objects that are new in their places, and whose origin is unknown. */
+  private final Set<Value.Fields> arrived = new HashSet<>();
 
   private final Set<Value> moved = new HashSet<>();
 
@@ -67,7 +76,9 @@ public final class UnknownParts {
     if (!seen.equals(changed)) {
       var field = new OtherField(stored.isNull() ? seen : stored, seen, changed);
       otherFields.add(field);
-      elsewhere.putAll(applyTo(field).displaced);
+      UnknownParts other = applyTo(field);
+      elsewhere.putAll(other.displaced);
+      departedElsewhere.addAll(other.departed);
     }
   }
 
@@ -75,6 +86,7 @@ public final class UnknownParts {
   private UnknownParts applyTo(OtherField field) {
     var other = new UnknownParts(any -> true, renamedFrom, typeProperties);
     other.elsewhere.putAll(displaced);
+    other.departedElsewhere.addAll(departed);
     other.apply(field.stored, field.seen, field.changed);
     return other;
   }
@@ -90,10 +102,19 @@ public final class UnknownParts {
       return changed;
     }
     apply(stored, seen, changed); // finds the displaced objects
-    otherFields.forEach(
-        field -> applyTo(field).moved.stream().filter(displaced::containsKey).forEach(moved::add));
+    Set<Value.Fields> arrivedElsewhere = new HashSet<>();
+    for (OtherField field : otherFields) {
+      UnknownParts other = applyTo(field);
+      other.moved.stream()
+          .filter(it -> displaced.containsKey(it) || departed.contains(it))
+          .forEach(moved::add);
+      arrivedElsewhere.addAll(other.arrived);
+    }
     apply(stored, seen, changed); // finds those that have moved
+    arrived.clear();
     Value result = apply(stored, seen, changed);
+    arrived.addAll(arrivedElsewhere);
+    noteEditedMoves();
     if (!moved.containsAll(doubtful)) {
       throw new DefraException(
           ErrorCode.INVALID_VALUE,
@@ -117,16 +138,74 @@ public final class UnknownParts {
     }
   }
 
+  /** Notes the removed objects with unknown parts that may have moved and changed at once. */
+  private void noteEditedMoves() {
+    arrived.removeIf(it -> departed.contains(it) || departedElsewhere.contains(it));
+    for (Departure departure : departed.all()) {
+      Value.Fields left = departure.seen();
+      if (moved.contains(left) || !hasUnknown(departure.stored(), left)) {
+        continue;
+      }
+      for (Value.Fields added : arrived) {
+        if (ElementMatch.id(left).isPresent()) {
+          hasGuessed |=
+              ElementMatch.id(left).equals(ElementMatch.id(added))
+                  && !ElementMatch.areDistinct(left, added, typeProperties);
+        } else if (Departures.haveSameShape(left, added)
+            && !ElementMatch.areDistinct(left, added, typeProperties)) {
+          Likeness likeness = Likeness.of(left, added);
+          if (likeness.same() > 0) {
+            doubtful.add(left);
+          }
+          hasGuessed |= likeness.equals(new Likeness(0, 1));
+        }
+      }
+    }
+  }
+
   /** Returns a value that is new in its place, with the unknown parts that it had elsewhere. */
   private Value arrive(Value value) {
     Value stored = displaced.containsKey(value) ? displaced.get(value) : elsewhere.get(value);
-    if (stored == null) {
-      return value instanceof Value.Items list
-          ? new Value.Items(list.values().stream().map(this::arrive).toList())
-          : value;
+    if (stored != null) {
+      moved.add(value);
+      return stored;
     }
-    moved.add(value);
-    return stored;
+    if (value instanceof Value.Items list) {
+      return new Value.Items(list.values().stream().map(this::arrive).toList());
+    }
+    return value instanceof Value.Fields object ? arriveChanged(object) : value;
+  }
+
+  /** Finds the origin of an object by its ID, or else the origins of its parts. */
+  private Value arriveChanged(Value.Fields object) {
+    List<Departure> origins =
+        Stream.of(departed, departedElsewhere)
+            .flatMap(it -> it.versionsOf(object, typeProperties).stream())
+            .distinct()
+            .toList();
+    if (origins.isEmpty()) {
+      arrived.add(object);
+      return applyToObject(Map.of(), Map.of(), object.values());
+    }
+    Departure origin = origins.get(0);
+    hasGuessed |=
+        origins.size() > 1 && origins.stream().anyMatch(it -> hasUnknown(it.stored(), it.seen()));
+    moved.add(origin.seen());
+    return applyToObject(origin.stored().values(), origin.seen().values(), object.values());
+  }
+
+  /** Puts a value in the place of another value, of which it is no version. */
+  private Value replace(Value stored, Value seen, Value changed) {
+    leave(stored, seen);
+    return arrive(changed);
+  }
+
+  private void leave(Value stored, Value seen) {
+    noteDisplaced(stored, seen);
+    departed.add(stored, seen);
+    if (stored instanceof Value.Items all && seen instanceof Value.Items known) {
+      applyToList(all.values(), known.values(), List.of());
+    }
   }
 
   private Value apply(Value stored, Value seen, Value changed) {
@@ -135,18 +214,20 @@ public final class UnknownParts {
     }
     noteDisplaced(stored, seen);
     if (ElementMatch.areDistinct(seen, changed, typeProperties)) {
-      return arrive(changed);
+      return replace(stored, seen, changed);
     }
     if (displaced.containsKey(changed)
         || elsewhere.containsKey(changed)
         || (moved.contains(seen) && Likeness.of(seen, changed).same() == 0)) {
       // An edit of one value can look like the arrival of another object.
       hasGuessed |= Likeness.of(seen, changed).different() == 1 && hasUnknown(stored, seen);
-      return arrive(changed);
+      return replace(stored, seen, changed);
     }
     if (stored instanceof Value.Fields all
         && seen instanceof Value.Fields known
         && changed instanceof Value.Fields next) {
+      // An object that keeps none of its values may be another object.
+      hasGuessed |= hasUnknownProperty(all, known) && Likeness.of(seen, changed).isDisjoint();
       return applyToObject(all.values(), known.values(), next.values());
     }
     if (stored instanceof Value.Items all
@@ -154,10 +235,7 @@ public final class UnknownParts {
         && changed instanceof Value.Items next) {
       return applyToList(all.values(), known.values(), next.values());
     }
-    if (stored instanceof Value.Items all && seen instanceof Value.Items known) {
-      applyToList(all.values(), known.values(), List.of()); // all its elements are displaced
-    }
-    return arrive(changed);
+    return replace(stored, seen, changed);
   }
 
   private Value applyToObject(
@@ -167,11 +245,11 @@ public final class UnknownParts {
         (name, value) -> result.put(name, seen.containsKey(name) ? value : arrive(value)));
     seen.forEach(
         (name, value) -> {
-          // The class may show an unknown key of a map under a fallback key.
+          // An unchanged default stays absent, as does the fallback for an unknown key of a map.
           if (!stored.containsKey(name)
-              && (value.isNull()
-                  || (isUnderUnknownName(value, stored, seen) && isKept.test(name)))) {
-            result.remove(name, value);
+              && value.equals(changed.get(name))
+              && (value.isNull() || isKept.test(name))) {
+            result.remove(name);
           }
         });
     Set<String> renamed = new HashSet<>();
@@ -192,7 +270,7 @@ public final class UnknownParts {
           if (known != null && next != null) {
             result.put(name, apply(value, known, next));
           } else if (known != null) {
-            noteDisplaced(value, known);
+            leave(value, known);
           } else if (next == null && isKept.test(name)) {
             result.put(name, value);
           }
@@ -204,10 +282,13 @@ public final class UnknownParts {
     return new Value.Fields(result);
   }
 
-  private static boolean isUnderUnknownName(
-      Value value, Map<String, Value> stored, Map<String, Value> seen) {
-    return stored.entrySet().stream()
-        .anyMatch(it -> !seen.containsKey(it.getKey()) && isPartOf(value, it.getValue()));
+  private boolean hasUnknownProperty(Value.Fields stored, Value.Fields seen) {
+    return stored.values().entrySet().stream()
+        .anyMatch(
+            it ->
+                !it.getValue().isNull()
+                    && !seen.values().containsKey(it.getKey())
+                    && renamedFrom.apply(it.getKey()).noneMatch(seen.values()::containsKey));
   }
 
   private Value applyToList(List<Value> stored, List<Value> seen, List<Value> changed) {
@@ -229,7 +310,11 @@ public final class UnknownParts {
               : apply(sources.get(i), seen.get(i), changed.get(j)));
     }
     for (int i = 0; i < seen.size(); i++) {
-      if (match.successor(i) == ElementMatch.NONE && hasUnknown(sources.get(i), seen.get(i))) {
+      if (match.successor(i) != ElementMatch.NONE) {
+        continue;
+      }
+      departed.add(sources.get(i), seen.get(i));
+      if (hasUnknown(sources.get(i), seen.get(i))) {
         noteDisplaced(sources.get(i), seen.get(i));
         noteDoubt(
             seen.get(i),
