@@ -16,7 +16,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,12 +38,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 @Timeout(value = 40, unit = TimeUnit.MINUTES)
 class StoreConversionTest {
-  private static final int DOCUMENTS = 4_000;
+  private static final int DOCUMENTS = 10_000;
   private static final int BATCH = 1_000;
   private static final int INTERRUPTIONS = 20;
 
-  /** An interruption follows after up to this number of writes. */
-  private static final int WRITES_MAX = 12;
+  /** Each interruption of a conversion comes this many writes later, so that all steps are hit. */
+  private static final int WRITES_STEP = 3;
 
   private static final String BEGUN = "Converting the index of blocks";
   private static final String ENDED = "no longer have the former index";
@@ -52,7 +51,6 @@ class StoreConversionTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
-  private final Random random = new Random(1);
   private Path root;
   private JsonNode sample;
   private long count;
@@ -99,7 +97,7 @@ class StoreConversionTest {
     int interruptions = 0;
     int conversions = 0;
     for (; interruptions < INTERRUPTIONS; conversions++) {
-      assertThat(conversions).as("conversions that were too quick").isLessThan(2 * INTERRUPTIONS);
+      assertThat(conversions).as("conversions that were too quick").isLessThan(INTERRUPTIONS);
       FileTrees.delete(root);
       try (Stream<Path> files = Files.walk(old)) {
         for (Path file : files.toList()) {
@@ -109,7 +107,9 @@ class StoreConversionTest {
       flush.execute();
       count = DOCUMENTS;
       try (var node = new NodeProcess(release, root)) {
-        while (startConverting(node) && write(node, interruptions < INTERRUPTIONS)) {
+        for (int writes = 0;
+            startConverting(node) && write(node, writes, interruptions < INTERRUPTIONS);
+            writes += WRITES_STEP) {
           interruption.apply(node);
           interruptions++;
         }
@@ -149,9 +149,10 @@ class StoreConversionTest {
     }
   }
 
-  /** Writes for a random time, and returns whether to interrupt. Otherwise it awaits the end. */
-  private boolean write(NodeProcess node, boolean isInterruptionWanted) throws Exception {
-    for (int i = random.nextInt(WRITES_MAX); i > 0; i--) {
+  /** Creates documents, and returns whether to interrupt. Otherwise it awaits the end. */
+  private boolean write(NodeProcess node, int writes, boolean isInterruptionWanted)
+      throws Exception {
+    for (int i = 0; i < writes; i++) {
       node.create(NOBODY, "Reading", "n:" + count++);
     }
     if (!isInterruptionWanted) {
