@@ -119,9 +119,6 @@ final class LogSegment {
 
   /** The commits of one document in a part of the log. Not thread-safe. */
   static final class LogChanges {
-    /** A peer fetches a longer history with one request, down from the current heads. */
-    private static final int STEPWISE_MAX = 32;
-
     private final Set<Cid> commits = new LinkedHashSet<>();
     private final Set<Cid> parents = new HashSet<>();
 
@@ -147,12 +144,13 @@ final class LogSegment {
 
     /**
      * Replaces the heads that come later in the log by the newest commits of this part. A backlog
-     * then sends each commit once, after its parents, and the peer fetches nothing.
+     * then sends each commit once, after its parents. The peer acknowledges a long history in
+     * parts, so retention need not wait for its end.
      *
      * @param endSeq the end of this part
      */
     List<Cid> headsAtEnd(List<Cid> current, long endSeq, CommitReader reader) {
-      if (commits.isEmpty() || commits.size() > STEPWISE_MAX || commits.containsAll(current)) {
+      if (commits.isEmpty() || commits.containsAll(current)) {
         return current;
       }
       Set<Cid> heads = new LinkedHashSet<>(current);
