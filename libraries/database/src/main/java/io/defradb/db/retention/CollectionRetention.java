@@ -40,7 +40,7 @@ final class CollectionRetention {
    */
   private static final int PROGRESS_ROUNDS = 5 * Retention.ROUNDS_PER_SECOND;
 
-  private static final int KEEPER_PROGRESS_ROUNDS = 60 * Retention.ROUNDS_PER_SECOND;
+  private static final int KEEPER_PROGRESS_ROUNDS = 300 * Retention.ROUNDS_PER_SECOND;
 
   final RetentionPolicy policy;
   private final RetentionContext context;
