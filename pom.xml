@@ -88,7 +88,7 @@
     <kafka-rocksdb.version>10.1.3</kafka-rocksdb.version>
     <kafka.version>4.3.1</kafka.version>
     <logback.version>1.6.6</logback.version>
-    <lz4.version>1.10.1</lz4.version>
+    <lz4.version>1.12.0</lz4.version>
     <micrometer.version>1.17.2</micrometer.version>
     <mock-oauth2-server.version>6.0.2</mock-oauth2-server.version>
     <netty.version>4.2.18.Final</netty.version>

@@ -4,7 +4,8 @@ runtime=$home/runtime java=$home/runtime/bin/java version=
 if [ -x "$java" ]; then # a package, whose runtime contains the program
   set -- "-Djava.library.path=$lib/native" --enable-native-access=io.defradb $DEFRADB_JAVA_OPTS -m io.defradb/$main "$@"
 else # -jar would read the jar's index twice
-  set -- "-Ddefradb.native.directory=${DEFRADB_CACHE:-$lib/native}" $DEFRADB_JAVA_OPTS -cp "$lib/defradb.jar" $main "$@"
+  natives=${DEFRADB_CACHE:-$lib/native}
+  set -- "-Ddefradb.native.directory=$natives" "-Djava.library.path=$natives${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}" $DEFRADB_JAVA_OPTS -cp "$lib/defradb.jar" $main "$@"
   java=${JAVA_HOME:+$JAVA_HOME/bin/java}
   [ -x "$java" ] || java=$(command -v java) || fail "DefraDB needs Java 17 or newer, and there is no java on PATH"
   runtime=$(readlink -f "$java" 2>/dev/null) && runtime=${runtime%/bin/java} || runtime=${java%/bin/java}

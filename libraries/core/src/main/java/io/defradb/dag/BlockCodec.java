@@ -47,6 +47,11 @@ public final class BlockCodec {
   private static final byte[] COLLECTION = word("collection");
   private static final byte[] SCHEMA_VERSION_ID = word("schemaVersionID");
 
+  /** The frequent keys. They are recognized without a new string, whose hash would be computed. */
+  private static final String[] KEYS =
+      "link name delta lww data docID priority fieldName schemaVersionID composite status links heads signature"
+          .split(" ", -1);
+
   private BlockCodec() {}
 
   private static byte[] word(String word) {
@@ -328,7 +333,7 @@ public final class BlockCodec {
 
     String next() {
       left--;
-      return in.text();
+      return in.text(KEYS);
     }
   }
 }

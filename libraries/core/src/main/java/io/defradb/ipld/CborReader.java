@@ -129,6 +129,29 @@ public final class CborReader {
     return InvalidUtf8.decode(buffer, at - count, count);
   }
 
+  /**
+   * Reads a string, and returns the equal element of {@code likely}, which must be ASCII, if any.
+   */
+  public String text(String[] likely) {
+    int count = count(CborWriter.TEXT);
+    at += count;
+    for (String word : likely) {
+      if (word.length() == count && isAt(at - count, word)) {
+        return word;
+      }
+    }
+    return InvalidUtf8.decode(buffer, at - count, count);
+  }
+
+  private boolean isAt(int from, String ascii) {
+    for (int i = 0; i < ascii.length(); i++) {
+      if (buffer[from + i] != ascii.charAt(i)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   public Cid link() {
     if (byteAt(at) >>> 5 != CborWriter.TAG || argument() != CborWriter.LINK_TAG) {
       throw invalid("expected a link");

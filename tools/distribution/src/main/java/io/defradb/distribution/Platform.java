@@ -69,10 +69,12 @@ record Platform(OperatingSystem system, boolean isArm) {
           isArm
               ? List.of(
                   "librocksdbjni-linux-aarch64.so",
+                  "net/jpountz/util/linux/aarch64/liblz4-java.so",
                   "fr/acinq/secp256k1/jni/native/linux-aarch64/libsecp256k1-jni.so",
                   "META-INF/native/libnetty_quiche42_linux_aarch_64.so")
               : List.of(
                   "librocksdbjni-linux64.so",
+                  "net/jpountz/util/linux/amd64/liblz4-java.so",
                   "fr/acinq/secp256k1/jni/native/linux-x86_64/libsecp256k1-jni.so",
                   "META-INF/native/libnetty_quiche42_linux_x86_64.so");
       // Without libsecp256k1, the node signs in Java.

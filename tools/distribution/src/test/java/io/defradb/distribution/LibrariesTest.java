@@ -34,6 +34,7 @@ class LibrariesTest {
         "librocksdbjni-osx-arm64.jnilib",
         "librocksdbjni-win64.dll");
     jar("secp256k1-linux.jar", "fr/acinq/secp256k1/jni/native/linux-x86_64/libsecp256k1-jni.so");
+    jar("lz4.jar", "net/jpountz/util/linux/amd64/liblz4-java.so");
     jar("jna.jar", "com/sun/jna/win32-x86-64/jnidispatch.dll");
     jar("secp256k1-mingw.jar", "fr/acinq/secp256k1/jni/native/mingw-x86_64/secp256k1-jni.dll");
     jar(
@@ -45,7 +46,8 @@ class LibrariesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "Linux, amd64, librocksdbjni-linux64.so libsecp256k1-jni.so libnetty_quiche42_linux_x86_64.so",
+    "Linux, amd64, librocksdbjni-linux64.so libsecp256k1-jni.so libnetty_quiche42_linux_x86_64.so"
+        + " liblz4-java.so",
     "Mac OS X, aarch64, librocksdbjni-osx-arm64.dylib libnetty_quiche42_osx_aarch_64.dylib",
     "Windows 11, amd64, rocksdbjni-win64.dll secp256k1-jni.dll netty_quiche42_windows_x86_64.dll"
         + " jnidispatch.dll"

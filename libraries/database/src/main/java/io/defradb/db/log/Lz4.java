@@ -3,9 +3,8 @@ package io.defradb.db.log;
 import java.util.Arrays;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
 
-/** Compresses the values of the log as LZ4 blocks, without native code. */
+/** Compresses the values of the log as LZ4 blocks. */
 final class Lz4 {
   /** The greatest compression ratio, which limits the memory for a damaged length. */
   private static final int RATIO_MAX = 255;
@@ -14,7 +13,7 @@ final class Lz4 {
 
   /** Returns {@code head}, followed by the compressed content of {@code plain}. */
   static byte[] compress(byte[] head, ByteSink plain) {
-    LZ4Compressor compressor = LZ4Factory.safeInstance().fastCompressor();
+    LZ4Compressor compressor = Lz4Library.FACTORY.fastCompressor();
     int lengthMax = compressor.maxCompressedLength(plain.length());
     byte[] out = Arrays.copyOf(head, head.length + lengthMax);
     int length = compressor.compress(plain.array(), 0, plain.length(), out, head.length, lengthMax);
@@ -28,9 +27,7 @@ final class Lz4 {
     }
     byte[] plain = new byte[length];
     try {
-      if (LZ4Factory.safeInstance()
-              .safeDecompressor()
-              .decompress(in.array(), in.at(), in.left(), plain, 0)
+      if (Lz4Library.FACTORY.safeDecompressor().decompress(in.array(), in.at(), in.left(), plain, 0)
           != length) {
         throw ByteSource.corrupt(null);
       }

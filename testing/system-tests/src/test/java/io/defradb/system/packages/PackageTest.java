@@ -206,7 +206,7 @@ class PackageTest {
     Path arm = create("arm", 0, "--jmods=" + jmods);
     try (Stream<Path> libraries = Files.list(arm.resolve("lib/native"))) {
       assertThat(Stream.concat(libraries, Stream.of(arm.resolve("runtime/bin/java"))))
-          .hasSize(4)
+          .hasSize(5)
           .allSatisfy(it -> assertThat(Files.readAllBytes(it)[ELF_MACHINE]).isEqualTo(ELF_ARM64));
     }
   }

@@ -77,7 +77,15 @@ public record CommitProblems(
               "",
               "the receiving node has erased this document, and drops its changes"));
     }
-    if (!merger.isApplied(cid)) {
+    List<Cid> heads =
+        docId == null
+            ? List.of()
+            : transaction
+                .commits()
+                .tip(collection, docId)
+                .map(CommitReader.Tip::heads)
+                .orElse(List.of());
+    if (!heads.contains(cid) && !merger.isApplied(cid)) {
       // A commit that does not wait was applied and removed.
       return merger.isStored(cid) ? List.of(missingKey(docId, cid)) : List.of();
     }
@@ -97,8 +105,6 @@ public record CommitProblems(
     merger.unappliedFields(collection, docId).stream()
         .filter(this::isProblem)
         .forEach(field -> problems.add(of(field)));
-    List<Cid> heads =
-        transaction.commits().tip(collection, docId).map(CommitReader.Tip::heads).orElse(List.of());
     if (!heads.equals(List.of(cid))) {
       addWarnings(docId, cid, sender, heads, problems);
     }

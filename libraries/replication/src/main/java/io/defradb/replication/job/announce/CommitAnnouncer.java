@@ -186,7 +186,9 @@ public final class CommitAnnouncer implements AutoCloseable {
       Bytes block = commits.raw(cid);
       if (block != null) {
         List<Bytes> below =
-            isWithParts ? BundledBlocks.ofTopic(commits, cid, unannounced::contains) : List.of();
+            isWithParts
+                ? BundledBlocks.ofTopic(commits, cid, unannounced::contains).blocks()
+                : List.of();
         var log = new PushLog(entry.docId(), cid, collection.collectionId(), self, block, below);
         announceThrottled(log, isOpenToAll, hasSlowPeers);
       }

@@ -92,12 +92,11 @@ record PushItems(PeerId self, PeerId peer, PushTarget target, boolean isReplicat
       CommitReader commits,
       Predicate<Cid> isLacking) {
     Bytes raw = commits.raw(cid);
-    if (raw != null) {
-      List<Bytes> below =
-          isReplicator && target.takesBlocks(peer)
-              ? BundledBlocks.ofCall(commits, cid, isLacking)
-              : List.of();
-      logs.add(new PushLog(docId, cid, collectionId, self, raw, below));
+    if (raw != null && isReplicator && target.takesBlocks(peer)) {
+      BundledBlocks below = BundledBlocks.ofCall(commits, cid, isLacking);
+      logs.add(new PushLog(docId, cid, collectionId, self, raw, below.blocks(), below.cids()));
+    } else if (raw != null) {
+      logs.add(new PushLog(docId, cid, collectionId, self, raw));
     }
   }
 }

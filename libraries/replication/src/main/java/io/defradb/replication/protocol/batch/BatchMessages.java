@@ -51,7 +51,7 @@ final class BatchMessages {
     var packer = new BlockPacker();
     for (PushLog log : logs) {
       packer.text(log.collectionId());
-      packer.group(List.of(log.block()), log.below());
+      packer.group(log.cid(), log.blocks());
     }
     return packer.finish();
   }

@@ -1,7 +1,6 @@
 package io.defradb.replication.protocol.compact;
 
 import io.defradb.dag.Block;
-import io.defradb.dag.BlockCodec;
 import io.defradb.db.log.BlockEncoder;
 import io.defradb.db.log.EncodedBlock;
 import io.defradb.multiformats.Bytes;
@@ -16,28 +15,22 @@ import java.util.Map;
 
 /** Sorts blocks so that each follows those that it links to, whose CIDs are then computable. */
 final class BlockGraph {
-  private final Map<Cid, Bytes> unvisited = new HashMap<>();
+  private final Map<Cid, Bytes> unvisited;
   private final List<EncodedBlock> sorted = new ArrayList<>();
   private final BlockEncoder encoder;
 
   private record Visit(EncodedBlock node, Iterator<Cid> links) {}
 
-  private BlockGraph(BlockEncoder encoder) {
+  private BlockGraph(Map<Cid, Bytes> blocks, BlockEncoder encoder) {
+    this.unvisited = new HashMap<>(blocks);
     this.encoder = encoder;
   }
 
   /** Returns the roots, and those of the other blocks that packable commits lead to. */
-  static List<EncodedBlock> sort(List<Bytes> roots, List<Bytes> others, BlockEncoder encoder) {
-    var graph = new BlockGraph(encoder);
-    others.forEach(graph::add);
-    roots.stream().map(graph::add).toList().forEach(graph::traverse);
+  static List<EncodedBlock> sort(List<Cid> roots, Map<Cid, Bytes> blocks, BlockEncoder encoder) {
+    var graph = new BlockGraph(blocks, encoder);
+    roots.forEach(graph::traverse);
     return graph.sorted;
-  }
-
-  private Cid add(Bytes block) {
-    Cid cid = BlockCodec.cid(block.unsafeArray());
-    unvisited.put(cid, block);
-    return cid;
   }
 
   private void traverse(Cid root) {

@@ -1,11 +1,15 @@
 package io.defradb.replication.protocol.compact;
 
+import io.defradb.dag.BlockCodec;
 import io.defradb.db.log.BlockEncoder;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.SymbolWriter;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.CRC32;
 
 /**
@@ -28,7 +32,23 @@ public final class BlockPacker {
 
   /** Adds a group with the roots, and with those of the other blocks that they lead to. */
   public void group(List<Bytes> roots, List<Bytes> others) {
-    List<EncodedBlock> blocks = BlockGraph.sort(roots, others, encoder);
+    Map<Cid, Bytes> blocks = new HashMap<>();
+    others.forEach(block -> add(block, blocks));
+    group(BlockGraph.sort(roots.stream().map(root -> add(root, blocks)).toList(), blocks, encoder));
+  }
+
+  /** Adds a group with those of the blocks that a root leads to. They must match their CIDs. */
+  public void group(Cid root, Map<Cid, Bytes> blocks) {
+    group(BlockGraph.sort(List.of(root), blocks, encoder));
+  }
+
+  private static Cid add(Bytes block, Map<Cid, Bytes> blocks) {
+    Cid cid = BlockCodec.cid(block.unsafeArray());
+    blocks.put(cid, block);
+    return cid;
+  }
+
+  private void group(List<EncodedBlock> blocks) {
     out.varint(blocks.size());
     encoder.beginGroup();
     for (EncodedBlock block : blocks) {

@@ -29,6 +29,7 @@ public final class BundledBlocks {
 
   private final CommitReader commits;
   private final List<Bytes> blocks = new ArrayList<>();
+  private final List<Cid> cids = new ArrayList<>();
   private final int bytesMax;
   private int bytes;
 
@@ -38,20 +39,29 @@ public final class BundledBlocks {
   }
 
   /**
-   * Returns the blocks for a call to one peer.
+   * Selects the blocks for a call to one peer.
    *
    * @param isLacking returns whether the peer probably lacks an older commit
    */
-  public static List<Bytes> ofCall(CommitReader commits, Cid tip, Predicate<Cid> isLacking) {
+  public static BundledBlocks ofCall(CommitReader commits, Cid tip, Predicate<Cid> isLacking) {
     return new BundledBlocks(commits, CALL_BYTES_MAX).walk(tip, isLacking);
   }
 
-  /** Returns the blocks for a message on a topic, like {@link #ofCall}. */
-  public static List<Bytes> ofTopic(CommitReader commits, Cid tip, Predicate<Cid> isLacking) {
+  /** Selects the blocks for a message on a topic, like {@link #ofCall}. */
+  public static BundledBlocks ofTopic(CommitReader commits, Cid tip, Predicate<Cid> isLacking) {
     return new BundledBlocks(commits, TOPIC_BYTES_MAX).walk(tip, isLacking);
   }
 
-  private List<Bytes> walk(Cid tip, Predicate<Cid> isLacking) {
+  public List<Bytes> blocks() {
+    return blocks;
+  }
+
+  /** Returns the CIDs of {@link #blocks}, in the same order. */
+  public List<Cid> cids() {
+    return cids;
+  }
+
+  private BundledBlocks walk(Cid tip, Predicate<Cid> isLacking) {
     Set<Cid> seen = new HashSet<>();
     Deque<Cid> open = new ArrayDeque<>(List.of(tip));
     while (!open.isEmpty() && seen.size() < COMMITS_MAX && bytes < bytesMax) {
@@ -59,14 +69,14 @@ public final class BundledBlocks {
       Bytes raw = seen.add(cid) ? commits.raw(cid) : null;
       if (raw != null) {
         if (!cid.equals(tip)) {
-          add(raw);
+          add(cid, raw);
         }
         Block commit = BlockCodec.read(raw.unsafeArray());
         addParts(commit);
         commit.heads().stream().filter(isLacking).forEach(open::add);
       }
     }
-    return blocks;
+    return this;
   }
 
   private void addParts(Block commit) {
@@ -81,15 +91,16 @@ public final class BundledBlocks {
 
   private @Nullable Bytes add(@Nullable Cid cid) {
     Bytes raw = cid == null ? null : commits.raw(cid);
-    return raw == null ? null : add(raw);
+    return cid == null || raw == null ? null : add(cid, raw);
   }
 
-  private @Nullable Bytes add(Bytes raw) {
+  private @Nullable Bytes add(Cid cid, Bytes raw) {
     if (bytes + raw.length() > bytesMax) {
       return null; // the receiver requests it
     }
     bytes += raw.length();
     blocks.add(raw);
+    cids.add(cid);
     return raw;
   }
 }

@@ -12,8 +12,10 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -32,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param block the encoded commit
  * @param below some of the blocks below the commit, in any order and unverified, to save the
  *     receiver a round trip
+ * @param belowCids the CIDs of {@code below} in the same order, which save hashing them for a
+ *     batch; empty = unknown
  */
 public record PushLog(
     @Nullable DocId docId,
@@ -39,15 +43,28 @@ public record PushLog(
     String collectionId,
     PeerId creator,
     Bytes block,
-    List<Bytes> below) {
+    List<Bytes> below,
+    List<Cid> belowCids) {
   private static final long SHORT_MAX = 128;
 
   public PushLog {
     below = List.copyOf(below);
+    belowCids = List.copyOf(belowCids);
     if (!Cid.of(cid.codec(), block.unsafeArray()).equals(cid)) {
       throw new DefraException(
           ErrorCode.PEER_FAULT, "the block does not match its CID", "CID", cid);
     }
+  }
+
+  /** Creates a message with blocks whose CIDs are unknown. */
+  public PushLog(
+      @Nullable DocId docId,
+      Cid cid,
+      String collectionId,
+      PeerId creator,
+      Bytes block,
+      List<Bytes> below) {
+    this(docId, cid, collectionId, creator, block, below, List.of());
   }
 
   /** Creates a message without further blocks. */
@@ -84,7 +101,22 @@ public record PushLog(
 
   /** Returns the size of all blocks in the message. */
   public long blockBytes() {
-    return block.length() + below.stream().mapToLong(Bytes::length).sum();
+    long bytes = block.length();
+    for (Bytes other : below) {
+      bytes += other.length();
+    }
+    return bytes;
+  }
+
+  /** Returns all blocks in the message by their CIDs. */
+  public Map<Cid, Bytes> blocks() {
+    Map<Cid, Bytes> all = new HashMap<>();
+    for (int i = 0; i < below.size(); i++) {
+      Bytes other = below.get(i);
+      all.put(belowCids.isEmpty() ? BlockCodec.cid(other.unsafeArray()) : belowCids.get(i), other);
+    }
+    all.put(cid, block);
+    return all;
   }
 
   /** Returns the ID of the chain that the commit belongs to: the DocID or the collection ID. */
