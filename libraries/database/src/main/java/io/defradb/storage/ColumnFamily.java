@@ -17,7 +17,10 @@ public record ColumnFamily(String name, int id, Access access, boolean isSealed)
   public enum Access {
     /** By whole key, so filters are useful. */
     POINT,
-    /** Like POINT. The entries can be computed from others, and older stores lack the family. */
+    /**
+     * By keys that exist, so without filters. The entries can be computed from others, and older
+     * stores lack the family.
+     */
     DERIVED,
     /** Like POINT. The entries are only read until all are deleted, so no files are merged. */
     RETIRED,

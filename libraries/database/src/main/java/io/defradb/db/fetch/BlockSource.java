@@ -84,7 +84,7 @@ final class BlockSource {
   }
 
   private BlockCache.@Nullable Stored stored(Cid cid) {
-    LogRecord record = finder.record(cid);
+    LogRecord record = finder.anyRecord(cid);
     EncodedBlock found = record == null ? null : record.block(cid);
     if (record == null || found == null) {
       return null;

@@ -50,10 +50,22 @@ public final class BlockFinder {
     if (known != null) {
       return known == 0 ? null : log.record(known).orElseThrow();
     }
-    found =
-        index.find(cid, seq -> log.record(seq).filter(it -> it.entryOf(cid) != null).orElse(null));
+    found = index.find(cid, seq -> recordWith(cid, seq));
     seqs.put(cid, found == null ? 0 : found.seq());
     return found;
+  }
+
+  /** Like {@link #record}, but faster, and an older copy of the block may be found instead. */
+  public @Nullable LogRecord anyRecord(Cid cid) {
+    if (overlay.spilled() != null || seqs.containsKey(cid)) {
+      return record(cid);
+    }
+    overlay.check();
+    return index.findAny(cid, seq -> recordWith(cid, seq));
+  }
+
+  private @Nullable LogRecord recordWith(Cid cid, long seq) {
+    return log.record(seq).filter(it -> it.entryOf(cid) != null).orElse(null);
   }
 
   /** Returns the number of {@link #record}; 0 if there is none. */

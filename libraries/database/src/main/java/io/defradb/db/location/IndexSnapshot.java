@@ -28,14 +28,26 @@ public final class IndexSnapshot {
    * returns its first result.
    */
   <T> @Nullable T find(Cid cid, LongFunction<@Nullable T> check) {
+    return find(cid, false, check);
+  }
+
+  /**
+   * Like {@link #find}, but in any order. It begins with the oldest runs, which are the largest, so
+   * a random block needs few pages.
+   */
+  <T> @Nullable T findAny(Cid cid, LongFunction<@Nullable T> check) {
+    return find(cid, true, check);
+  }
+
+  private <T> @Nullable T find(Cid cid, boolean isOldestFirst, LongFunction<@Nullable T> check) {
     long hash = IndexEntry.hash(cid);
     T found = null;
     for (int i = tables.size() - 1; i >= 0 && found == null; i--) {
       found = first(tables.get(i).find(hash), check);
     }
     List<IndexRun> runs = manifest.current();
-    for (int i = runs.size() - 1; i >= 0 && found == null; i--) {
-      found = first(runs.get(i).find(snapshot, hash), check);
+    for (int i = 0; i < runs.size() && found == null; i++) {
+      found = first(runs.get(isOldestFirst ? i : runs.size() - 1 - i).find(snapshot, hash), check);
     }
     return found == null && manifest.formerSeq() > 0
         ? first(FormerIndex.find(snapshot, cid), check)

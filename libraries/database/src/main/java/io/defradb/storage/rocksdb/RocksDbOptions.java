@@ -120,12 +120,13 @@ final class RocksDbOptions implements AutoCloseable {
             .setMaxBytesForLevelBase(128 * MIB);
     switch (access) {
       case POINT, DERIVED, RETIRED, RUNS -> {
+        if (access != ColumnFamily.Access.DERIVED) {
+          table.setFilterPolicy(bloom).setPartitionFilters(true);
+        }
         table
-            .setFilterPolicy(bloom)
             .setBlockSize(4 * KIB)
             .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
-            .setIndexType(IndexType.kTwoLevelIndexSearch)
-            .setPartitionFilters(true);
+            .setIndexType(IndexType.kTwoLevelIndexSearch);
         options
             .setCompressionType(CompressionType.NO_COMPRESSION)
             .setLevel0FileNumCompactionTrigger(12); // filters make many files cheap to search
