@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -180,6 +182,69 @@ class RestoredHubWritesTest {
     plant.fleet.run(Duration.ofMinutes(1));
 
     assertThat(states(plant.hub)).containsExactly("winner");
+  }
+
+  @Test
+  void givenADeviceAndItsHubRestored_whenAnotherDeviceReturnsItsCommits_thenItsNewWriteWins() {
+    var plant = new Plant("both", 1);
+    SimulatedMember valve = plant.fleet.join("valve", "device", Map.of("site", "north"));
+    plant.fleet.run(Duration.ofSeconds(20));
+    List<SimulatedMember> restored = List.of(plant.hub, valve);
+    List<SimulatedDisk.Copy> copies = restored.stream().map(it -> it.disk().copy()).toList();
+    set(valve, plant.old, "old1", "old2", "old3");
+    plant.fleet.await("they have arrived", () -> states(plant.pump).equals(List.of("old3")));
+    plant.pump.stop();
+    restored.forEach(SimulatedMember::kill);
+    for (int i = 0; i < restored.size(); i++) {
+      restored.get(i).disk().restore(copies.get(i));
+      restored.get(i).start();
+    }
+    plant.fleet.run(Duration.ofMinutes(1));
+    set(valve, plant.old, "new");
+    plant.fleet.run(Duration.ofMinutes(1));
+
+    plant.startOthers();
+
+    assertThat(states(valve))
+        .containsExactly("new")
+        .isEqualTo(states(plant.hub))
+        .isEqualTo(states(plant.pump));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"both", "up"})
+  void givenAKeyWhoseMarkerHasExpired_whenADeviceCreatesItAgain_thenItWinsWithAWarning(
+      String direction) {
+    var plant =
+        new Plant(direction, 1, "retention: [{collection: Task, role: device, maxSize: 1MB}]");
+    BiConsumer<String, String> create =
+        (name, state) ->
+            plant
+                .pump
+                .replica()
+                .create(
+                    "Task",
+                    "{\"name\":\"%s\",\"site\":\"north\",\"state\":\"%s\"}".formatted(name, state),
+                    EncryptionChoice.NONE);
+    create.accept("again", "5");
+    create.accept("other", "5");
+    for (int i = 0; i < 5_500; i++) {
+      create.accept("r" + i, "0");
+      if (i % 100 == 99) {
+        plant.fleet.run(Duration.ofSeconds(1));
+      }
+    }
+
+    create.accept("again", "1");
+    create.accept("other", "9");
+    plant.fleet.run(Duration.ofMinutes(2));
+
+    assertThat(states(plant.hub)).contains("1", "9").doesNotContain("5");
+    assertThat(plant.pump.replication().warnings())
+        .filteredOn(it -> it.cause().equals("key_forgotten"))
+        .extracting(Warning::count)
+        .containsExactly(2L);
   }
 
   @Test

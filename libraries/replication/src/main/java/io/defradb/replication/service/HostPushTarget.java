@@ -8,12 +8,17 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.Views;
+import io.defradb.replication.gate.check.Inquiry;
 import io.defradb.replication.gate.pacing.FlowPacer;
+import io.defradb.replication.gate.problem.Cure;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.job.antientropy.HeadExchange;
 import io.defradb.replication.job.replicator.PushTarget;
 import io.defradb.replication.job.restore.CommitRecovery;
 import io.defradb.replication.protocol.batch.BatchSender;
 import io.defradb.replication.protocol.docsync.PeerHeads;
+import io.defradb.replication.protocol.headexchange.CheckClient;
+import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.headexchange.UnappliedDocuments;
 import io.defradb.replication.protocol.identity.PeerIdentities;
 import io.defradb.replication.protocol.push.BlockRequestTracker;
@@ -23,9 +28,12 @@ import io.defradb.replication.protocol.push.Receipt;
 import io.defradb.replication.protocol.push.ResumingPushes;
 import io.defradb.replication.protocol.subdag.SubDags;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -50,6 +58,9 @@ record HostPushTarget(
     Views views,
     BatchSender batches,
     FlowPacer pacer,
+    CheckClient checks,
+    Warnings warnings,
+    InstantSource clock,
     Function<PeerId, CompletionStage<?>> runStarts,
     LongPredicate repeatsLost)
     implements PushTarget {
@@ -133,5 +144,32 @@ record HostPushTarget(
   @Override
   public boolean takesBlocks(PeerId peer) {
     return subDags.isSupportedBy(peer);
+  }
+
+  @Override
+  public CompletionStage<Optional<Instant>> unmarkedUntil(PeerId peer, String collectionId) {
+    return connect(peer)
+        .thenCompose(connection -> subDags.awaitIdentified(peer))
+        .thenCompose(known -> unmarkedSeconds(peer, collectionId))
+        // Both nodes round their times to seconds.
+        .thenApply(
+            age ->
+                age == 0 ? Optional.empty() : Optional.of(clock.instant().minusSeconds(age - 2)));
+  }
+
+  private CompletionStage<Long> unmarkedSeconds(PeerId peer, String collectionId) {
+    if (!host.peers().protocols(peer).contains(ExchangeProtocol.CHECK_ID)) {
+      return CompletableFuture.completedFuture(0L);
+    }
+    return ExchangeProtocol.unlessUnknown(
+        checks
+            .inquire(peer, collectionId, new Inquiry("", null, List.of()))
+            .thenApply(Inquiry.Response::unmarkedSeconds),
+        0L);
+  }
+
+  @Override
+  public void warn(String cause, String collection, DocId docId, String detail) {
+    warnings.add(cause, collection, docId.text(), detail, Warnings.Lifetime.LASTING, Cure.NONE);
   }
 }

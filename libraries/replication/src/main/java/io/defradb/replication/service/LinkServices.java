@@ -77,7 +77,7 @@ public final class LinkServices {
     context.maintain("Retrying pending commits", receiving.receiver::retryPendingCommits);
     context.maintain("Looking for lost commits", pushing.recovery::poll);
     context.maintain("Looking for truncated histories", pushing.truncated::poll);
-    context.maintain("Looking for displaced writes", pushing.hubWrites::request);
+    context.maintain("Looking for displaced writes", pushing.memberWrites::request);
     context.maintain("Storing the progress of deliveries", accounting::checkpoint);
   }
 
@@ -120,7 +120,7 @@ public final class LinkServices {
 
   /** Sets the listener for the signers of the commits that a hub logs. It must not block. */
   public void onSigners(Consumer<Set<String>> listener) {
-    pushing.hubWrites.onSigners(listener);
+    pushing.memberWrites.onSigners(listener);
   }
 
   /** Returns the warnings about received documents. Does not block. */

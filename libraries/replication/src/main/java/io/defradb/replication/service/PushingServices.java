@@ -15,8 +15,8 @@ import io.defradb.replication.job.replicator.PushTarget;
 import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.job.restore.CommitRecovery;
 import io.defradb.replication.job.restore.CommitReturn;
-import io.defradb.replication.job.restore.HubWrites;
 import io.defradb.replication.job.restore.LostWrites;
+import io.defradb.replication.job.restore.MemberWrites;
 import io.defradb.replication.job.restore.SignedHeads;
 import io.defradb.replication.job.restore.TruncatedHistories;
 import io.defradb.replication.job.retention.AbsentReaders;
@@ -24,6 +24,7 @@ import io.defradb.replication.job.retention.FetchFilter;
 import io.defradb.replication.job.retention.KeeperAudit;
 import io.defradb.replication.job.retention.NetworkRetention;
 import io.defradb.replication.protocol.batch.BatchSender;
+import io.defradb.replication.protocol.headexchange.CheckClient;
 import io.defradb.replication.protocol.headexchange.ExchangeProtocol;
 import io.defradb.replication.protocol.identity.ClonedPeers;
 import io.defradb.replication.protocol.identity.PeerIdentities;
@@ -45,7 +46,7 @@ final class PushingServices implements AutoCloseable {
   final Replicators replicators;
   final CommitRecovery recovery;
   final TruncatedHistories truncated;
-  final HubWrites hubWrites;
+  final MemberWrites memberWrites;
   private final EventBus.Subscription logGrowth;
   final ClonedPeers clones;
   private final PeerIdentities identities;
@@ -75,6 +76,9 @@ final class PushingServices implements AutoCloseable {
             transport.views,
             new BatchSender(host, transport.pacer),
             transport.pacer,
+            new CheckClient(receiving.headExchange.protocol()),
+            receiving.warnings,
+            context.clock(),
             peer -> awaitStart(host, peer),
             this::mayRepeatLost);
 
@@ -119,8 +123,8 @@ final class PushingServices implements AutoCloseable {
             commitReturn,
             context.scheduler());
     host.listen(recovery);
-    hubWrites =
-        new HubWrites(
+    memberWrites =
+        new MemberWrites(
             database,
             context.served().feedId(),
             () -> transport.views.rules().members().isHub(host.id()),
@@ -129,7 +133,7 @@ final class PushingServices implements AutoCloseable {
             recovery,
             lostWrites,
             context.scheduler());
-    logGrowth = context.events().subscribe(advanced -> hubWrites.request());
+    logGrowth = context.events().subscribe(advanced -> memberWrites.request());
     changes =
         new ChangeReader(
             host, transport.gate, transport.pacer, context.events(), context.scheduler());

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.log.LogEntry;
 import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
+import io.defradb.replication.LogBatch;
 import io.defradb.replication.Warning;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedNode;
@@ -136,6 +138,37 @@ class BoundedNodeTest extends RetentionNodes {
     fillWithKeys(10, 55);
 
     assertThat(edge.replication().warnings()).extracting(Warning::cause).contains("key_unchecked");
+  }
+
+  @Test
+  void givenAHubWithExpiredMarkers_whenTheReplicatorIsSetAgain_thenNoDocumentIsCreatedTwice() {
+    fillHubThatForgets();
+    await(edge.replication().deleteReplicator(hub.asTarget(true)));
+    DocId meanwhile = stock("meanwhile", "1");
+    long before = hub.feed().info().newestSeq();
+
+    push(edge, hub);
+    run(120);
+
+    assertThat(
+            hub.replica()
+                .database()
+                .<List<LogEntry>>read(it -> LogBatch.read(it, before).entries()))
+        .extracting(LogEntry::docId)
+        .containsOnly(meanwhile);
+    assertThat(edge.replication().warnings())
+        .extracting(Warning::cause)
+        .containsExactly("not_pushed_again");
+  }
+
+  private void fillHubThatForgets() {
+    hub.retention().set(STOCK, afterKafka(null, 1_000_000, 0));
+    for (int second = 0; second < 60; second++) {
+      load(second, second + 1, i -> stock("s" + i, "0"));
+      deliver(hub, STOCK);
+    }
+    run(10);
+    assertThat(records(hub, STOCK, it -> it.get(Figure.UNMARKED_UNTIL)).longValue()).isPositive();
   }
 
   private List<String> problems() {

@@ -1,6 +1,7 @@
 package io.defradb.replication.testing;
 
 import io.defradb.acp.Principal;
+import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Problem;
@@ -14,8 +15,10 @@ import io.defradb.replication.job.replicator.PushTarget;
 import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.protocol.push.Receipt;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -69,4 +72,12 @@ public interface PlainTarget extends PushTarget {
   default boolean mayRepeatLost(long seq) {
     return false;
   }
+
+  @Override
+  default CompletionStage<Optional<Instant>> unmarkedUntil(PeerId peer, String collectionId) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  @Override
+  default void warn(String cause, String collection, DocId docId, String detail) {}
 }

@@ -45,6 +45,7 @@ final class BatchReader {
   private final PushRecipient recipient;
   private final DocumentMatcher matcher;
   private final FlowPacer pacer;
+  private final ForgottenDocuments forgotten;
 
   /** The collections whose last batch had existing documents, so that the log comes next. */
   private final Set<String> logNext = new HashSet<>();
@@ -76,6 +77,7 @@ final class BatchReader {
     this.target = target;
     this.pacer = target.pacer();
     this.recipient = new PushRecipient(database, target.views(), peer, replicators);
+    this.forgotten = new ForgottenDocuments(database, peer, target);
     this.matcher = new DocumentMatcher(filterCompiler);
   }
 
@@ -89,6 +91,11 @@ final class BatchReader {
     CompletableFuture<Void> protocols = target.awaitIdentified(peer).toCompletableFuture();
     return protocols.thenComposeAsync(
         known -> identify(workers), protocols.isDone() ? Runnable::run : workers);
+  }
+
+  /** See {@link ForgottenDocuments#prepare}. Call it before {@link #next}, with the same state. */
+  CompletionStage<?> prepare(ReplicatorState state, Executor workers) {
+    return forgotten.prepare(state, workers);
   }
 
   /**
@@ -235,7 +242,8 @@ final class BatchReader {
           last = next.docId();
           count++;
           if (recipient.mayRead(transaction, collectionId, last)
-              && selection.selects(collection, next, Occasion.EXISTING)) {
+              && selection.selects(collection, next, Occasion.EXISTING)
+              && forgotten.admits(transaction, collection, last)) {
             items.add(existingDocument(last, collection, transaction));
           }
         }

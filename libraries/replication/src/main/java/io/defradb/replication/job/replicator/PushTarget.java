@@ -10,9 +10,11 @@ import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.protocol.push.Receipt;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -70,6 +72,15 @@ public interface PushTarget {
    * by a restore.
    */
   boolean mayRepeatLost(long seq);
+
+  /**
+   * Returns the time up to which the peer has removed documents of a collection without a marker;
+   * empty if it never has, or cannot tell. Fails if the peer is unreachable.
+   */
+  CompletionStage<Optional<Instant>> unmarkedUntil(PeerId peer, String collectionId);
+
+  /** Names a document in the node's status until an operator acknowledges it. */
+  void warn(String cause, String collection, DocId docId, String detail);
 
   /** Returns whether the peer currently accepts {@link #pushAll}. */
   boolean takesBatches(PeerId peer);

@@ -126,6 +126,9 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
             LocalState local = transaction.local();
             ReplicatorState before = read(local, peer);
             ReplicatorState after = change.apply(before);
+            if (before != null) {
+              EarlierPush.update(transaction, peer, before, after);
+            }
             if (after == null) {
               local.delete(Space.REPLICATOR, stateKey(peer));
               Arrays.stream(PeerEntries.values()).forEach(entries -> entries.clear(local, peer));

@@ -180,10 +180,15 @@ final class ReplicatorTask {
 
   private CompletionStage<Outcome> pushNext() {
     ReplicatorState stored = store.find(peer).orElse(null);
-    PushBatch batch =
-        stored == null || task.isClosed()
-            ? null
-            : reader.next(window.after(stored), stored, this::awaitRate);
+    if (stored == null) {
+      return Outcome.Step.WAIT.now();
+    }
+    ReplicatorState state = window.after(stored);
+    return reader.prepare(state, scheduler).thenCompose(done -> pushNext(state, stored));
+  }
+
+  private CompletionStage<Outcome> pushNext(ReplicatorState state, ReplicatorState stored) {
+    PushBatch batch = task.isClosed() ? null : reader.next(state, stored, this::awaitRate);
     if (batch == null) {
       return Outcome.Step.WAIT.now();
     }

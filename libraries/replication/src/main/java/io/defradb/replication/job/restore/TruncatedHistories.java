@@ -143,12 +143,7 @@ public final class TruncatedHistories {
 
   /** Reports a key that this node has created without knowing its earlier document. */
   private void warnIfForgotten(Transaction transaction, CollectionVersion collection, DocId docId) {
-    if (hasExpiredKeys(transaction, collection)
-        && transaction
-            .commits()
-            .tip(collection, docId)
-            .filter(tip -> mayBeRecreated(transaction, collection, tip.heads()))
-            .isPresent()) {
+    if (hasExpiredKeys(transaction, collection) && mayBeRecreated(transaction, collection, docId)) {
       warnings.add(
           "key_forgotten",
           collection.name(),
@@ -356,7 +351,7 @@ public final class TruncatedHistories {
             workers);
   }
 
-  /** Returns this node's last commits in some documents that only the peer has. */
+  /** Returns this node's last commits in some documents that it had lost. */
   private CompletionStage<List<SentCommit>> missing(
       PeerId peer, CollectionVersion collection, List<DocId> docIds) {
     String id = collection.collectionId();
@@ -372,12 +367,13 @@ public final class TruncatedHistories {
                 for (ChainHeads chain : page.documents()) {
                   int before = commits.size();
                   chain.heads().stream()
-                      .filter(cid -> transaction.commits().entry(cid).isEmpty())
+                      .filter(cid -> isEarlier(transaction, collection, chain.docId(), cid))
                       .forEach(
                           cid ->
                               commits.add(
                                   new SentCommit(id, collection.name(), chain.docId(), cid)));
-                  if (commits.size() > before) {
+                  if (commits.size() > before
+                      || hasReturned(transaction, collection, chain.docId())) {
                     warnIfForgotten(transaction, collection, chain.docId());
                   }
                 }
@@ -385,5 +381,34 @@ public final class TruncatedHistories {
               return commits;
             },
             workers);
+  }
+
+  /** Returns whether a listed commit is missing, or has returned by a flow after a creation. */
+  private boolean isEarlier(
+      Transaction transaction, CollectionVersion collection, DocId docId, Cid cid) {
+    LogEntry entry = transaction.commits().entry(cid).orElse(null);
+    return entry == null
+        || (entry.kind() == LogEntry.Kind.DOCUMENT
+            && !OwnCommits.isOwn(entry)
+            && commitReturn.lostWrites().self().equals(entry.signer())
+            && mayBeRecreated(transaction, collection, docId));
+  }
+
+  private static boolean mayBeRecreated(
+      Transaction transaction, CollectionVersion collection, DocId docId) {
+    return transaction
+        .commits()
+        .tip(collection, docId)
+        .filter(tip -> mayBeRecreated(transaction, collection, tip.heads()))
+        .isPresent();
+  }
+
+  /** Returns whether earlier commits have returned, which a repeated write may follow by now. */
+  private boolean hasReturned(Transaction transaction, CollectionVersion collection, DocId docId) {
+    var own = new OwnCommits(transaction.commits());
+    String self = commitReturn.lostWrites().self();
+    return transaction.commits().tip(collection, docId).stream()
+        .flatMap(tip -> tip.heads().stream())
+        .anyMatch(head -> own.hasReceived(head, position(transaction), self));
   }
 }

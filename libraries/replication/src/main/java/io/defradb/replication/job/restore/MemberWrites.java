@@ -40,18 +40,19 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Finds the writes of a hub that its lost commits have displaced after a restore. A hub cannot ask
- * its devices for the commits that it has lost, because they may be offline for months. They return
- * these commits like any others, so the hub finds them in its log by their signatures, and passes
- * them to {@link LostWrites} and {@link ReturnedDeletions}. A write that stays displaced gets a
- * warning, and so does one that {@link ReplacedWrites} finds. Thread-safe and non-blocking.
+ * Finds the writes of a fleet's member that its lost commits have displaced after a restore. A hub
+ * cannot ask its devices for the commits that it has lost, because they may be offline for months.
+ * A device asks its hubs, but they may have been restored too. Other members return these commits
+ * like any others, so the node finds them in its log by their signatures, and passes them to {@link
+ * LostWrites}. A hub also passes them to {@link ReturnedDeletions}, and warns of a write that stays
+ * displaced or that {@link ReplacedWrites} finds. Thread-safe and non-blocking.
  *
  * <pre>
  * 'e' -> the position up to which the log is examined, and the {@link RestorePoint}, in the space
  *        of replicators
  * </pre>
  */
-public final class HubWrites {
+public final class MemberWrites {
   private static final byte[] KEY = {'e'};
   private static final Duration DELAY = Duration.ofMillis(250);
 
@@ -61,6 +62,8 @@ public final class HubWrites {
   private final BooleanSupplier isHub;
   private final ReturnedDeletions deletions;
   private final LostWrites lostWrites;
+  private final LostWrites deviceWrites;
+  private final Members members;
   private final Task task;
   private volatile Consumer<Set<String>> onSigners = signers -> {};
   private volatile long position;
@@ -69,7 +72,7 @@ public final class HubWrites {
   private volatile long stored;
 
   /** Creates the job while the node starts. */
-  public HubWrites(
+  public MemberWrites(
       Database database,
       String feedId,
       BooleanSupplier isHub,
@@ -81,6 +84,8 @@ public final class HubWrites {
     this.database = database;
     this.self = lostWrites.self();
     this.isHub = isHub;
+    this.members = members;
+    this.deviceWrites = lostWrites;
     this.deletions = recovery.deletions();
     this.task = scheduler.task("Looking for displaced writes", Backoff.LOCAL, () -> run().now());
     long newest = database.read(transaction -> transaction.log().newestSeq());
@@ -104,9 +109,11 @@ public final class HubWrites {
     onSigners = listener;
   }
 
-  /** Examines the new entries of a hub's log soon. Call it periodically and when the log grows. */
+  /**
+   * Examines the new entries of a member's log soon. Call it periodically and when the log grows.
+   */
   public void request() {
-    if (isHub.getAsBoolean()) {
+    if (isHub.getAsBoolean() || !members.members().isEmpty()) {
       task.request(DELAY);
     }
   }
@@ -126,15 +133,15 @@ public final class HubWrites {
         }
       }
     }
-    onSigners.accept(signers);
     Map<DocId, Received> lastReturned = new LinkedHashMap<>();
     found.stream().filter(Received::isReturned).forEach(it -> lastReturned.put(it.docId, it));
-    lastReturned.values().forEach(this::repeatLost);
-    found.stream().filter(Received::isReturned).forEach(this::recordDeletion);
-    found.forEach(this::warnOfDisplaced);
-    database
-        .read(transaction -> new ReplacedWrites(transaction, self, restore.seq()).find(candidates))
-        .forEach(it -> lostWrites.warn(it.collection(), it.docId(), it.detail(), Cure.NONE));
+    if (isHub.getAsBoolean()) {
+      onSigners.accept(signers);
+      lastReturned.values().forEach(it -> repeatLost(lostWrites, it));
+      reportLosses(found, candidates);
+    } else {
+      lastReturned.values().forEach(it -> repeatLost(deviceWrites, it));
+    }
     position = batch.lastSeq();
     if (!found.isEmpty()
         || !candidates.isEmpty()
@@ -143,6 +150,14 @@ public final class HubWrites {
       store(position);
     }
     return batch.isFull() ? Outcome.AGAIN : Outcome.DONE;
+  }
+
+  private void reportLosses(List<Received> found, List<LogEntry> candidates) {
+    found.stream().filter(Received::isReturned).forEach(this::recordDeletion);
+    found.forEach(this::warnOfDisplaced);
+    database
+        .read(transaction -> new ReplacedWrites(transaction, self, restore.seq()).find(candidates))
+        .forEach(it -> lostWrites.warn(it.collection(), it.docId(), it.detail(), Cure.NONE));
   }
 
   /**
@@ -201,14 +216,13 @@ public final class HubWrites {
         .isPresent();
   }
 
-  private void repeatLost(Received commit) {
+  private static void repeatLost(LostWrites writes, Received commit) {
     CollectionVersion collection = commit.collection;
-    lostWrites
+    writes
         .repeat(collection, commit.docId, commit.cid)
         .ifPresent(
             problem ->
-                lostWrites.warn(
-                    collection.name(), commit.docId.text(), problem.detail(), Cure.NONE));
+                writes.warn(collection.name(), commit.docId.text(), problem.detail(), Cure.NONE));
   }
 
   private void recordDeletion(Received commit) {
