@@ -24,6 +24,7 @@
     <module>libraries/fleet</module>
     <module>testing/simulation</module>
     <module>libraries/sourcehub</module>
+    <module>libraries/mqtt</module>
     <module>libraries/client</module>
     <module>defradb-node</module>
     <module>libraries/junit</module>
@@ -224,6 +225,18 @@
         <groupId>io.defradb</groupId>
         <artifactId>defradb-sourcehub</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-mqtt</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-mqtt</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>io.defradb</groupId>

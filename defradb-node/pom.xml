@@ -43,6 +43,17 @@
       <optional>true</optional>
     </dependency>
     <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-mqtt</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-mqtt</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- For packages: with other programs on Windows, defradb-core signs in Java. -->
       <groupId>fr.acinq.secp256k1</groupId>
       <artifactId>secp256k1-kmp-jni-jvm-mingw</artifactId>

@@ -114,6 +114,17 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No reachable keeper has documents of {{ $labels.collection }} that {{ $labels.instance }} has evicted"
+      - alert: MqttFailing
+        expr: defradb_mqtt_failing == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not store the messages of its MQTT broker: see defradb client mqtt status"
+      - alert: MqttMessagesRejected
+        expr: defradb_mqtt_rejected_kept > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has rejected MQTT messages: see defradb client mqtt rejected"
       - alert: CertificateExpires
         expr: defradb_tls_certificate_expiry_seconds - time() < 7 * 86400
         for: 5m

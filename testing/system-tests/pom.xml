@@ -24,6 +24,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-mqtt</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- Only ArchitectureTest reads it. Its libraries would conflict with those of other connectors. -->
       <groupId>io.defradb</groupId>
       <artifactId>defradb-sourcehub</artifactId>

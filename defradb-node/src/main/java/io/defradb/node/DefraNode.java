@@ -7,6 +7,8 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
 import io.defradb.fleet.Fleet;
+import io.defradb.fleet.mqtt.MqttIntake;
+import io.defradb.fleet.service.FleetServices;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
@@ -78,6 +80,7 @@ public final class DefraNode implements AutoCloseable {
   private volatile @Nullable MetricsPage metrics;
   private volatile DatabaseServices databaseServices;
   private volatile @Nullable NetworkServices network;
+  private volatile @Nullable MqttIntake mqtt;
   private @Nullable HttpServer server;
   private volatile @Nullable CertificateRenewal renewal;
   private volatile Auditor auditor = Auditor.NONE;
@@ -132,6 +135,7 @@ public final class DefraNode implements AutoCloseable {
   /** Starts a node without changing settings of the process. */
   static DefraNode startInApplication(NodeConfig config, @Nullable String joinToken) {
     StartChecks.check(config);
+    MqttSetup.check(config);
     if (joinToken != null) {
       DisabledFleet.of(config)
           .ifPresent(
@@ -334,6 +338,7 @@ public final class DefraNode implements AutoCloseable {
       services.listen(joinToken);
       services.peers().awaitPeers();
     }
+    startMqtt();
     httpServer.serve(
         databaseServices.httpApi(
             new Control(), callerChecks(), replication(), config.api().hasConsole()));
@@ -348,6 +353,17 @@ public final class DefraNode implements AutoCloseable {
           "The node has roles, but they restrict nobody, and anonymous callers are served: set api.require-auth in config.yaml");
     }
     scheduleWarmUp(peers());
+  }
+
+  private void startMqtt() {
+    NetworkServices services = network;
+    FleetServices fleet = services == null ? null : services.fleet();
+    MqttIntake intake =
+        MqttSetup.start(config, databaseServices.database(), fleet, keys.identity());
+    mqtt = intake;
+    if (fleet != null && intake != null) {
+      fleet.watch(intake);
+    }
   }
 
   /**
@@ -455,6 +471,7 @@ public final class DefraNode implements AutoCloseable {
       if (server != null) {
         server.stop();
       }
+      Optional.ofNullable(mqtt).ifPresent(MqttIntake::close);
       NetworkServices services = network;
       if (services != null) {
         services.close();
@@ -492,6 +509,7 @@ public final class DefraNode implements AutoCloseable {
 
   /** Replaces the database services and peers, on an empty store. */
   private void renew() {
+    Optional.ofNullable(mqtt).ifPresent(MqttIntake::close);
     NetworkServices services = network;
     if (services != null) {
       services.close();
@@ -507,6 +525,7 @@ public final class DefraNode implements AutoCloseable {
     if (services != null) {
       services.listen(null);
     }
+    startMqtt();
   }
 
   private static void deleteStore(Path directory) {
@@ -558,6 +577,11 @@ public final class DefraNode implements AutoCloseable {
     }
 
     @Override
+    public Optional<MqttIntake> mqtt() {
+      return Optional.ofNullable(mqtt);
+    }
+
+    @Override
     public StoreControl store() {
       return new RunningStore(
           () -> databaseServices.engine(),
@@ -579,6 +603,7 @@ public final class DefraNode implements AutoCloseable {
                 () -> databaseServices.retention().summaries(),
                 DefraNode.this::peers,
                 () -> fleet().status());
+        page.registerMqtt(this::mqtt);
         page.registerTasks(DefraNode.this::taskFailures);
         page.registerTls(
             Objects.requireNonNull(server), () -> renewal == null ? 0 : renewal.failures());

@@ -47,6 +47,7 @@ import io.defradb.http.endpoint.ingest.ClientBatchEndpoint;
 import io.defradb.http.endpoint.ingest.IngestEndpoints;
 import io.defradb.http.endpoint.lens.LensEndpoints;
 import io.defradb.http.endpoint.login.LoginEndpoints;
+import io.defradb.http.endpoint.mqtt.MqttEndpoints;
 import io.defradb.http.endpoint.node.NodeControl;
 import io.defradb.http.endpoint.node.NodeEndpoints;
 import io.defradb.http.endpoint.p2p.P2pEndpoints;
@@ -176,6 +177,7 @@ record HttpApiFactory(
         HubEndpoints.all(new FeedMarks(database, feedState::feedId, clock), database, replication));
     endpoints.addAll(IngestEndpoints.all(new Ingest(database, feedState::feedId, clock)));
     endpoints.add(new ClientBatchEndpoint(new ClientIngest(database, clock)));
+    endpoints.addAll(new MqttEndpoints(control::mqtt).all());
     endpoints.addAll(BackupEndpoints.all(backups, database, checkpoints));
     endpoints.addAll(BlockEndpoints.all());
     endpoints.addAll(ViewEndpoints.all(editor, views, runner));

@@ -5,6 +5,7 @@ import io.defradb.db.retention.RetentionSummary;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.FleetStatus;
+import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.http.connection.HttpServer;
 import io.defradb.http.dispatch.HttpStats;
 import io.defradb.logging.TaskFailures;
@@ -84,6 +85,10 @@ final class MetricsPage {
 
   void registerTasks(Supplier<List<TaskFailures>> failures) {
     registry.getPrometheusRegistry().register(new TaskMetrics(failures));
+  }
+
+  void registerMqtt(Supplier<Optional<MqttIntake>> intake) {
+    registry.getPrometheusRegistry().register(new MqttMetrics(intake));
   }
 
   /** Adds the free space of the disk that has this directory. */

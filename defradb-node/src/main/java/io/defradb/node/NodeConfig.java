@@ -30,7 +30,54 @@ public record NodeConfig(
     Acp acp,
     int transactionRetriesMax,
     boolean isDevelopment,
-    @Nullable Path nativeDirectory) {
+    @Nullable Path nativeDirectory,
+    Mqtt mqtt) {
+  /** Creates a configuration without a file or secrets for MQTT. */
+  public NodeConfig(
+      Path rootDirectory,
+      Api api,
+      Store store,
+      Keys keys,
+      Net net,
+      Acp acp,
+      int transactionRetriesMax,
+      boolean isDevelopment,
+      @Nullable Path nativeDirectory) {
+    this(
+        rootDirectory,
+        api,
+        store,
+        keys,
+        net,
+        acp,
+        transactionRetriesMax,
+        isDevelopment,
+        nativeDirectory,
+        Mqtt.NONE);
+  }
+
+  /**
+   * The node's access to an MQTT broker. It needs the library {@code defradb-mqtt}.
+   *
+   * @param file the broker and its topics; {@code null} = those of the node's fleet, if any
+   * @param username empty = none
+   * @param password empty = none
+   * @param authorities PEM with the only trusted certificates; {@code null} = the platform's
+   * @param certificate PEM with the node's certificate and key; {@code null} = none
+   */
+  public record Mqtt(
+      @Nullable Path file,
+      String username,
+      String password,
+      @Nullable Path authorities,
+      @Nullable Path certificate) {
+    public static final Mqtt NONE = new Mqtt(null, "", "", null, null);
+
+    @Override
+    public String toString() {
+      return "Mqtt[file=" + file + ", username=" + username + "]";
+    }
+  }
 
   /**
    * The HTTP API.

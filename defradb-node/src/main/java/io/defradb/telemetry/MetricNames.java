@@ -43,6 +43,9 @@ public final class MetricNames {
   public static final String RETENTION_FULL = "defradb.retention.full";
   public static final String RETENTION_ALARM = "defradb.retention.alarm";
 
+  public static final String MQTT_MESSAGES = "defradb.mqtt.messages";
+  public static final String MQTT_KEPT = "defradb.mqtt.rejected.kept";
+  public static final String MQTT_FAILING = "defradb.mqtt.failing";
   public static final String HEAP_BYTES = "defradb.heap.used.bytes";
   public static final String UPTIME = "defradb.uptime";
   public static final String PEER_CONNECTIONS = "defradb.peer.connections";
@@ -158,6 +161,9 @@ public final class MetricNames {
           entry(RETENTION_DROPPED, "Documents that were removed without a confirmation"),
           entry(RETENTION_FULL, "1 while the collection rejects writes at its size limit"),
           entry(RETENTION_ALARM, "1 if a keeper may have lost data that it had confirmed"),
+          entry(MQTT_MESSAGES, "MQTT messages that were stored, repeated, ignored or rejected"),
+          entry(MQTT_KEPT, "Rejected MQTT messages that the node keeps"),
+          entry(MQTT_FAILING, "1 if the node does not store the messages of its MQTT broker"),
           entry(HEAP_BYTES, "Used Java heap in bytes"),
           entry(UPTIME, "Seconds since the process started"),
           entry(PEER_CONNECTIONS, "Open connections to peers"),

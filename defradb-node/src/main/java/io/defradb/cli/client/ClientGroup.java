@@ -50,6 +50,7 @@ public final class ClientGroup {
         ImportCommand.command(),
         new Group("index", "Secondary indexes of a collection", IndexCommands::entries),
         new Group("lens", "Migrations between collection versions", LensCommands::entries),
+        new Group("mqtt", "The subscription to an MQTT broker", MqttCommands::entries),
         BlockCommands.nodeIdentity(),
         new Group("p2p", "The peer-to-peer network of the node", P2pCommands::entries),
         purge(),

@@ -219,6 +219,22 @@ public enum Setting {
   LOG_OVERRIDES("log.overrides", "log-overrides", "", "Levels by logger: <name>,level=<level>;..."),
   LOG_SOURCE("log.source", "log-source", false, "Log the source location of each line"),
   LOG_STACKTRACE("log.stacktrace", "log-stacktrace", false, "Log the stack trace of errors"),
+  MQTT_CA_FILE(
+      "mqtt.cafile",
+      "mqtt-ca-file",
+      "",
+      "PEM file with the authorities of the MQTT broker's certificate"),
+  MQTT_CERT_FILE(
+      "mqtt.certfile",
+      "mqtt-cert-file",
+      "",
+      "PEM file with the node's certificate and key for the MQTT broker"),
+  MQTT_FILE("mqtt.file", "mqtt-file", "", "YAML file with an MQTT broker and the topics to store"),
+  MQTT_USERNAME(
+      "mqtt.username",
+      "mqtt-username",
+      "",
+      "User at the MQTT broker; the password is in DEFRA_MQTT_PASSWORD"),
   DOCUMENT_TOPICS(
       "net.documenttopics",
       "document-topics",

@@ -49,6 +49,9 @@ public final class Settings {
   /** The variable with the passphrase of the keys in a backup. */
   public static final String BACKUP_PASSPHRASE = "DEFRA_BACKUP_PASSPHRASE";
 
+  /** The variable with the node's password at its MQTT broker. */
+  public static final String MQTT_PASSWORD = "DEFRA_MQTT_PASSWORD";
+
   /** The variable with the caller's API key or OIDC access token. */
   static final String TOKEN = "DEFRA_TOKEN";
 
@@ -84,6 +87,10 @@ public final class Settings {
           Setting.DOCUMENT_TOPICS,
           Setting.DURABILITY,
           Setting.KEY_EXCHANGE,
+          Setting.MQTT_CA_FILE,
+          Setting.MQTT_CERT_FILE,
+          Setting.MQTT_FILE,
+          Setting.MQTT_USERNAME,
           Setting.NO_CONSOLE,
           Setting.NO_HOLE_PUNCHING,
           Setting.NO_MDNS,

@@ -46,7 +46,7 @@ final class UnknownSettings {
                             && !name.equals(Settings.TOKEN)
                             && !name.equals(Settings.CLIENT_CERTIFICATE)
                             && !name.equals(Settings.JOIN))
-                .filter(name -> !name.equals(Settings.FAIL))
+                .filter(name -> !name.equals(Settings.FAIL) && !name.equals(Settings.MQTT_PASSWORD))
                 .filter(name -> !name.equals(Settings.BACKUP_PASSPHRASE))
                 .filter(name -> !knownVariables.contains(name)),
             keys.stream()

@@ -70,7 +70,13 @@ public final class NodeConfigs {
             sourceHub(settings)),
         transactionRetries(settings),
         settings.isOn(Setting.DEVELOPMENT),
-        natives);
+        natives,
+        new NodeConfig.Mqtt(
+            settings.path(Setting.MQTT_FILE),
+            settings.text(Setting.MQTT_USERNAME),
+            settings.variable(Settings.MQTT_PASSWORD).orElse(""),
+            settings.path(Setting.MQTT_CA_FILE),
+            settings.path(Setting.MQTT_CERT_FILE)));
   }
 
   private static NodeConfig.Api api(Settings settings) {

@@ -76,7 +76,9 @@ public interface LocalState {
     /** The dropped collections that have never evicted documents. */
     PLAIN_DROP(53),
     /** The conflicts of an embedded database that its application has not seen. */
-    UNSEEN_CONFLICT(60);
+    UNSEEN_CONFLICT(60),
+    /** The session at an MQTT broker, and the messages that were rejected. */
+    MQTT(61);
 
     private final int number;
 

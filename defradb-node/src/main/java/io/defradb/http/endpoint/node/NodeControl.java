@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.node;
 
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Fleet;
+import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.http.endpoint.store.StoreControl;
 import java.util.Optional;
 
@@ -33,6 +34,11 @@ public interface NodeControl {
 
   /** Returns the operations of the node's fleet. */
   Fleet fleet();
+
+  /** Returns the subscriber to an MQTT broker; empty if the node can have no broker. */
+  default Optional<MqttIntake> mqtt() {
+    return Optional.empty();
+  }
 
   /** Returns the maintenance of the node's store. */
   StoreControl store();

@@ -89,10 +89,7 @@ public record AccountEntry(
 
   /** Returns the entry as sentences for a status or a log. */
   public String text() {
-    String documents = count == 1 ? "1 document" : count + " documents";
-    return (reason.equals(Reason.LOST_ON_DISK.label())
-            ? "The last writes before " + (count == 1 ? "a stop" : count + " stops")
-            : "Changes of " + documents)
+    return subject()
         + (collection.isEmpty() ? "" : " of " + collection)
         + " are "
         + state.label()
@@ -102,5 +99,19 @@ public record AccountEntry(
         + remedy()
         + (samples.isEmpty() ? "" : " DocIDs: " + String.join(", ", samples))
         + (samples.isEmpty() || samples.size() >= count ? "" : " and others");
+  }
+
+  private String subject() {
+    return switch (Reason.ofLabel(reason).orElse(Reason.REJECTED)) {
+      case LOST_ON_DISK -> "The last writes before " + counted("a stop", "stops");
+      case MQTT_SESSION_LOST ->
+          "The waiting messages of " + counted("an MQTT session", "MQTT sessions");
+      case MQTT_REJECTED -> "The values in " + counted("1 MQTT message", "MQTT messages");
+      default -> "Changes of " + counted("1 document", "documents");
+    };
+  }
+
+  private String counted(String one, String plural) {
+    return count == 1 ? one : count + " " + plural;
   }
 }

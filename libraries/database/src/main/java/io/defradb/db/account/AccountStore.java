@@ -90,6 +90,12 @@ public final class AccountStore {
     }
   }
 
+  /** Returns the count of an entry; 0 if it is acknowledged. */
+  public long count(Reason reason, String collection) {
+    StoredEntry entry = read(reason, collection);
+    return entry.isAcknowledged() ? 0 : entry.count();
+  }
+
   /** Returns the documents that an entry names, also if it is acknowledged. */
   public List<DocId> named(Reason reason, String collection) {
     return read(reason, collection).named();

@@ -121,6 +121,12 @@ public enum Reason {
       "This node does not show received changes, because they have lost against changes or"
           + " deletions that it does not send, or that its hub rejects. Truncate the collection here and run `defradb fleet"
           + " check --repair`, or add a flow up."),
+  MQTT_REJECTED(
+      State.LOST,
+      "The messages do not fit their rules or types. `defradb client mqtt rejected` lists the newest with their reasons. Correct the rule or the type, and run `defradb client mqtt retry`."),
+  MQTT_SESSION_LOST(
+      State.LOST,
+      "The broker had forgotten this node's session, with any messages that waited in it. Give the broker a persistent store, and let it keep sessions for longer than any outage."),
   REVOKED(
       State.WITHHELD,
       "This member was revoked, so no hub of its fleet accepts its changes. Export the documents"

@@ -205,7 +205,7 @@ public final class Ingest {
     }
   }
 
-  private static boolean isOperationsFault(DefraException e) {
+  static boolean isOperationsFault(DefraException e) {
     if (e.code() == ErrorCode.MISSING_ROLE) {
       return false; // the sender must stop, and not skip every record of the collection
     }

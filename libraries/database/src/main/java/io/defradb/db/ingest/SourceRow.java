@@ -60,6 +60,21 @@ public record SourceRow(
           KeyChange.NONE,
           UpdateLimits.NONE);
 
+  /** Describes a record of which only a new document gets some fields. */
+  public static SourceRow keeping(Set<String> fields) {
+    return new SourceRow(
+        "",
+        "",
+        "",
+        Set.of(),
+        Map.of(),
+        Set.of(),
+        Set.of(),
+        Set.of(),
+        KeyChange.NONE,
+        new UpdateLimits(fields, "", null, null));
+  }
+
   public SourceRow {
     missing = Set.copyOf(missing);
     units = Map.copyOf(units);

@@ -1,6 +1,7 @@
 package io.defradb.fleet.description;
 
 import io.defradb.error.DefraException;
+import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.replication.Sharing;
@@ -190,6 +191,14 @@ public final class Description {
     return List.copyOf(first.values());
   }
 
+  /** Returns the broker of a member, if any. Throws INVALID_ARGUMENT if its labels do not fit. */
+  public Optional<MqttSource> mqtt(String role, String memberName, Map<String, String> labels) {
+    return layout.mqtt().stream()
+        .filter(rule -> rule.selects(role, labels))
+        .findFirst()
+        .map(rule -> rule.source(memberName, labels));
+  }
+
   /** Returns whether any flow has a filter. */
   public boolean hasFilters() {
     return layout.flows().stream().anyMatch(flow -> !flow.filter().equals(FilterTemplate.ALL));
@@ -245,6 +254,11 @@ public final class Description {
                 + unfit.getMessage()
                 + ".");
       }
+    }
+    try {
+      mqtt(role, "member", labels);
+    } catch (DefraException unfit) {
+      problems.add("No MQTT messages are stored: " + unfit.getMessage() + ".");
     }
     return List.copyOf(problems);
   }

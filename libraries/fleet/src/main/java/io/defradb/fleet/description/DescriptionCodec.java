@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.document.FieldKind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.fleet.mqtt.MqttSourceJson;
 import io.defradb.json.JsonTrees;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
@@ -123,6 +124,12 @@ final class DescriptionCodec {
         write(node, rule.filter());
       }
     }
+    for (MqttRule rule : layout.mqtt()) {
+      ObjectNode node = add(root, "mqtt").put("role", rule.role());
+      rule.labels()
+          .forEach((label, values) -> put(node.withObjectProperty("labels"), label, values));
+      MqttSourceJson.write(rule.source(), node);
+    }
     for (ListedPeer peer : layout.peers()) {
       ObjectNode labels =
           add(root, "peers")
@@ -217,7 +224,14 @@ final class DescriptionCodec {
                     text(it, "role"),
                     map(it.path("labels"), JsonNode::asText))),
         root.path("signsWholeCommits").asBoolean(),
-        texts(root.path("moveDocuments")));
+        texts(root.path("moveDocuments")),
+        list(
+            root.path("mqtt"),
+            it ->
+                new MqttRule(
+                    text(it, "role"),
+                    map(it.path("labels"), DescriptionCodec::texts),
+                    MqttSourceJson.read(it))));
   }
 
   private static Flow flow(JsonNode flow) {

@@ -26,4 +26,14 @@ public record Group(String name, Map<String, List<String>> selector) {
         .allMatch(
             it -> it.getValue().stream().anyMatch(value -> value.equals(labels.get(it.getKey()))));
   }
+
+  /** Returns whether a selector accepts all labels that another selector accepts. */
+  public static boolean covers(
+      Map<String, List<String>> selector, Map<String, List<String>> other) {
+    return selector.entrySet().stream()
+        .allMatch(
+            label ->
+                other.containsKey(label.getKey())
+                    && label.getValue().containsAll(other.getOrDefault(label.getKey(), List.of())));
+  }
 }

@@ -11,6 +11,7 @@ import java.util.TreeMap;
  * @param roles by name, without the role of hubs
  * @param retention in the order of the file; the first rule that selects a member applies
  * @param movedTypes the types whose documents a member may move if its type has another ID
+ * @param mqtt in the order of the file; the first rule that selects a member applies
  */
 public record Layout(
     String name,
@@ -21,7 +22,8 @@ public record Layout(
     List<RetentionRule> retention,
     List<ListedPeer> peers,
     boolean signsWholeCommits,
-    List<String> movedTypes) {
+    List<String> movedTypes,
+    List<MqttRule> mqtt) {
   /** Copies the collections. */
   public Layout {
     hubs = List.copyOf(hubs);
@@ -30,13 +32,14 @@ public record Layout(
     flows = List.copyOf(flows);
     retention = List.copyOf(retention);
     peers = List.copyOf(peers);
+    mqtt = List.copyOf(mqtt);
     movedTypes = movedTypes.stream().distinct().sorted().toList();
   }
 
   /** Returns the same layout with other retention rules. */
   public Layout withRetention(List<RetentionRule> rules) {
     return new Layout(
-        name, hubs, groups, roles, flows, rules, peers, signsWholeCommits, movedTypes);
+        name, hubs, groups, roles, flows, rules, peers, signsWholeCommits, movedTypes, mqtt);
   }
 
   /** Returns whether the hubs are divided into groups, which exchange no documents. */

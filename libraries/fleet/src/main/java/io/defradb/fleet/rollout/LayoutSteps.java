@@ -5,7 +5,10 @@ import io.defradb.fleet.description.Group;
 import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.Layout;
 import io.defradb.fleet.description.ListedPeer;
+import io.defradb.fleet.description.MqttRule;
 import io.defradb.fleet.description.RetentionRule;
+import io.defradb.fleet.mqtt.MqttSource;
+import io.defradb.fleet.mqtt.TopicRule;
 import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.text.Quotation;
 import java.util.ArrayList;
@@ -14,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Names the changes of hubs, groups, roles, flows, retention and listed peers in sentences. */
@@ -49,6 +53,9 @@ final class LayoutSteps {
       }
       if (!commonRules(after, before).equals(commonRules(before, after))) {
         steps.add("Match the retention rules in their new order.");
+      }
+      if (!mqttOrder(now, old).equals(mqttOrder(old, now))) {
+        steps.add("Match the MQTT rules in their new order.");
       }
     }
     if (after.signsWholeCommits() != (before == null || before.signsWholeCommits())) {
@@ -100,6 +107,7 @@ final class LayoutSteps {
                     "reads " + names(role.read()) + "; writes " + names(role.write())));
     layout.flows().forEach(flow -> parts.put(phrase(flow), pacing(flow.pacing())));
     layout.retention().forEach(rule -> parts.put(phrase(rule), settings(rule)));
+    layout.mqtt().forEach(rule -> addParts(rule, parts));
     for (ListedPeer peer : layout.peers()) {
       parts.put(
           "peer " + peer.name(),
@@ -110,6 +118,46 @@ final class LayoutSteps {
                   .collect(Collectors.joining()));
     }
     return parts;
+  }
+
+  private static void addParts(MqttRule rule, Map<String, String> parts) {
+    MqttSource source = rule.source();
+    String members =
+        " for the role "
+            + rule.role()
+            + (rule.labels().isEmpty() ? "" : " with " + labels(rule.labels()));
+    parts.put(
+        "MQTT broker" + members,
+        "%s, version %s, QoS %s".formatted(source.broker(), source.version(), source.qos())
+            + (source.clientId().isEmpty() ? "" : ", client ID " + source.clientId()));
+    source
+        .topics()
+        .forEach(topic -> parts.put("MQTT topic " + topic.topic() + members, mapping(topic)));
+  }
+
+  private static String mapping(TopicRule rule) {
+    List<String> details = new ArrayList<>();
+    details.add(
+        rule.collection().isEmpty()
+            ? "ignored"
+            : (rule.isUpdating() ? "updates " : "adds to ") + rule.collection());
+    rule.fields().forEach((field, path) -> details.add(field + " from " + path));
+    rule.constants().forEach((field, value) -> details.add(field + " = " + Quotation.of(value)));
+    Stream.of(
+            Map.entry("the payload in ", rule.value()),
+            Map.entry("the time of receipt in ", rule.time()),
+            Map.entry("local times of ", rule.timeZone()),
+            Map.entry("times in ", rule.epoch()))
+        .filter(option -> !option.getValue().isEmpty())
+        .forEach(option -> details.add(option.getKey() + option.getValue()));
+    return String.join(", ", details);
+  }
+
+  /** Returns the parts about MQTT that both maps have, in the order of the first. */
+  private static List<String> mqttOrder(Map<String, String> parts, Map<String, String> other) {
+    return parts.keySet().stream()
+        .filter(it -> it.startsWith("MQTT ") && other.containsKey(it))
+        .toList();
   }
 
   private static String phrase(Flow flow) {

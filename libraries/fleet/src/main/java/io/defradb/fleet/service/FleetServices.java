@@ -9,6 +9,8 @@ import io.defradb.fleet.description.Role;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.hub.HistoryRecorder;
 import io.defradb.fleet.hub.Registry;
+import io.defradb.fleet.mqtt.MqttIntake;
+import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.RejectedDevices;
 import io.defradb.fleet.peer.Sessions;
@@ -64,6 +66,10 @@ public final class FleetServices implements AutoCloseable {
   private final MemberDirectory directory;
   private final FleetSharing sharing;
   private volatile @Nullable FleetMember member;
+  private volatile @Nullable ResolvedBroker broker;
+
+  /** The subscriber asks for its source before each batch. */
+  private record ResolvedBroker(FleetState state, Optional<MqttSource> source) {}
 
   /** Loads the records of the fleet to which a database belongs, if any. */
   public FleetServices(Database database, LocalNode node) {
@@ -166,6 +172,25 @@ public final class FleetServices implements AutoCloseable {
   /** Lets the member report the failures of further background tasks than its replication's. */
   public void watch(TaskFailures failures) {
     member().reporter.tasks.watch(failures);
+  }
+
+  /** Lets the member report the problems of its MQTT broker. */
+  public void watch(MqttIntake intake) {
+    member().reporter.intake = intake;
+  }
+
+  /**
+   * Returns the MQTT broker that the description gives this member; empty if there is none, or if
+   * the member's labels do not fit. Does not block.
+   */
+  public Optional<MqttSource> mqtt() {
+    FleetState state = records.state().orElse(null);
+    ResolvedBroker known = broker;
+    if (state != null && (known == null || !known.state.equals(state))) {
+      known = new ResolvedBroker(state, state.mqtt());
+      broker = known;
+    }
+    return state == null || known == null ? Optional.empty() : known.source;
   }
 
   /** Starts to dial the hubs. */

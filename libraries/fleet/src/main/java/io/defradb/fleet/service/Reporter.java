@@ -9,6 +9,7 @@ import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.flow.FlowStatus;
 import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.hub.RegisteredDevice;
+import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.RecordExchange;
 import io.defradb.fleet.signed.Charter;
@@ -67,6 +68,10 @@ final class Reporter {
   private final SuppliedNeighbours neighbours;
   final MembershipNotices notices;
   final FailedTasks tasks;
+
+  /** {@code null} if this member cannot subscribe to a broker. */
+  volatile @Nullable MqttIntake intake;
+
   private final AtomicBoolean isRequested = new AtomicBoolean();
   private @Nullable MemberReport sent;
   private List<Connection> receivers = List.of();
@@ -102,6 +107,7 @@ final class Reporter {
     follower.deviations(state).forEach(it -> problems.add(it + REPAIR));
     tasks.poll();
     tasks.problem().ifPresent(problems::add);
+    mqttProblem(state).ifPresent(problems::add);
     List<String> waiting = new ArrayList<>();
     for (RetentionSummary summary : links.retention().summaries()) {
       if (!summary.fullCause().isEmpty()) {
@@ -138,6 +144,19 @@ final class Reporter {
         problems,
         notes,
         account(state, status));
+  }
+
+  private Optional<String> mqttProblem(FleetState state) {
+    MqttIntake running = intake;
+    return running == null
+        ? state
+            .mqtt()
+            .map(
+                any ->
+                    "it stores no MQTT messages, because only a node with the library defradb-mqtt can subscribe")
+        : Optional.of(running.status().problem())
+            .filter(it -> !it.isEmpty())
+            .map(it -> "MQTT: " + it);
   }
 
   /** On a device, returns why its hub lacks overdue changes for it. Does not block. */

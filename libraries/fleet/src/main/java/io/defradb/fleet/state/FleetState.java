@@ -1,7 +1,9 @@
 package io.defradb.fleet.state;
 
+import io.defradb.error.DefraException;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Hub;
+import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.fleet.signed.Certificate;
 import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
@@ -107,5 +109,17 @@ public record FleetState(
     return charter().hubs().stream()
         .filter(hub -> group(hub.toMember()).filter(group::equals).isPresent())
         .toList();
+  }
+
+  /** Returns this member's MQTT broker; empty if there is none, or if its labels do not fit. */
+  public Optional<MqttSource> mqtt() {
+    try {
+      return member()
+          .flatMap(
+              self ->
+                  description().flatMap(it -> it.mqtt(self.role(), self.name(), self.labels())));
+    } catch (DefraException reportedByProblems) {
+      return Optional.empty();
+    }
   }
 }

@@ -23,13 +23,19 @@ final class FilterReader {
       Pattern.compile("true|false|-?(0|[1-9]\\d*)(\\.\\d+)?");
 
   private final String type;
-  private final Map<String, FieldKind> kinds = new TreeMap<>();
+  private final Map<String, FieldKind> kinds;
   private final List<String> pieces = new ArrayList<>();
   private final List<Operand> operands = new ArrayList<>();
   private final StringBuilder json = new StringBuilder();
 
   private FilterReader(CollectionDraft draft) {
     type = draft.name();
+    kinds = kinds(draft);
+  }
+
+  /** Returns the kinds of the fields that store values. */
+  static Map<String, FieldKind> kinds(CollectionDraft draft) {
+    Map<String, FieldKind> kinds = new TreeMap<>();
     for (CollectionDraft.Field field : draft.fields()) {
       if (field.kind() instanceof SchemaFieldKind.Scalar scalar) {
         boolean isDecimal = draft.identity().decimals().contains(field.name());
@@ -38,6 +44,7 @@ final class FilterReader {
         kinds.put(RelationSides.keyName(field.name()), FieldKind.ID);
       }
     }
+    return kinds;
   }
 
   static FilterTemplate read(YamlValue filter, CollectionDraft type) {

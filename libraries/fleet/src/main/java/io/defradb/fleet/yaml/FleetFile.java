@@ -37,7 +37,8 @@ public record FleetFile(
         "retention",
         "peers",
         "signatures",
-        "moveDocuments");
+        "moveDocuments",
+        "mqtt");
     String name = file.get("name").name();
     Map<String, String> policies = new LinkedHashMap<>();
     file.get("policies")
@@ -66,7 +67,8 @@ public record FleetFile(
                 .read(file.get("retention")),
             MemberReader.peers(file.get("peers"), hubs, roles.keySet(), reader.flows()),
             signsWholeCommits,
-            movedTypes(file.get("moveDocuments"), types));
+            movedTypes(file.get("moveDocuments"), types),
+            MqttReader.rules(file.get("mqtt"), types, roles.keySet()));
     return new FleetFile(layout, types, policies, views(file.get("views"), types));
   }
 

@@ -3,6 +3,7 @@ package io.defradb.fleet.yaml;
 import io.defradb.db.policy.PolicyJson;
 import io.defradb.fleet.description.FilterTemplate;
 import io.defradb.fleet.description.Flow;
+import io.defradb.fleet.description.Group;
 import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.RetentionRule;
 import io.defradb.schema.draft.CollectionDraft;
@@ -98,13 +99,7 @@ final class RetentionReader {
   private static boolean hides(RetentionRule earlier, RetentionRule rule) {
     return earlier.role().equals(rule.role())
         && earlier.collection().equals(rule.collection())
-        && earlier.labels().entrySet().stream()
-            .allMatch(
-                label ->
-                    rule.labels().containsKey(label.getKey())
-                        && label
-                            .getValue()
-                            .containsAll(rule.labels().getOrDefault(label.getKey(), List.of())));
+        && Group.covers(earlier.labels(), rule.labels());
   }
 
   /** Returns the named roles, or else all roles that exchange the collection with their hubs. */

@@ -34,9 +34,9 @@ class OutsideProjectTest {
           + "<artifactId>defradb-spring-boot-starter</artifactId></dependency>";
   private static final String ALL_MODULES = "--add-modules=ALL-MODULE-PATH";
 
-  /** The node uses this module only if it is asked for, and says so if it is missing. */
+  /** The node uses these modules only if it is asked to, and says so if they are missing. */
   private static final String OPTIONAL_MODULE =
-      "io/defradb/node/SourceHubSetup -> io/defradb/sourcehub/.*";
+      "io/defradb/node/(SourceHubSetup -> io/defradb/sourcehub|MqttSetup -> io/defradb/mqtt)/.*";
 
   private static final String MAIN = "--module=app/app.Main";
   private static final boolean IS_PLATFORM_OF_THE_MANUAL =

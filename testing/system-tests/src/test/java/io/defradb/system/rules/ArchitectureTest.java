@@ -31,7 +31,7 @@ class ArchitectureTest {
           "node",
           "http",
           "backup",
-          "sourcehub",
+          "sourcehub", "mqtt",
           "fleet",
           "replication",
           "schedule",
@@ -207,7 +207,7 @@ class ArchitectureTest {
         "io.defradb.libp2p.transport.tcp..",
         "io.defradb.libp2p.transport.udp..",
         "io.defradb.libp2p.transport.websocket..",
-        "io.defradb.replication.protocol.rpc..");
+        "io.defradb.mqtt.wire", "io.defradb.replication.protocol.rpc..");
     onlyIn("org.springframework..", "io.defradb.spring..");
     onlyIn("de.siegmar..", "io.defradb.cli.rows");
     onlyIn("com.dylibso..", "io.defradb.lens..");
@@ -219,6 +219,7 @@ class ArchitectureTest {
     onlyIn("io.grpc..", "io.defradb.sourcehub.chain");
     onlyIn("com.google.protobuf..", "io.defradb.sourcehub..");
     onlyIn("io.defradb.sourcehub..", "io.defradb.sourcehub..", "io.defradb.node");
+    onlyIn("io.defradb.mqtt..", "io.defradb.mqtt..", "io.defradb.node");
     onlyIn("graphql..", "io.defradb.graphql..");
     onlyIn("picocli..", "io.defradb.quickstart..", "io.defradb.streams..");
     onlyIn(

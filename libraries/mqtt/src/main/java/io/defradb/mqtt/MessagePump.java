@@ -1,0 +1,124 @@
+package io.defradb.mqtt;
+
+import io.defradb.error.DefraException;
+import io.defradb.fleet.mqtt.MqttSource;
+import io.defradb.mqtt.mapping.Message;
+import io.defradb.mqtt.wire.BrokerConnection;
+import io.defradb.mqtt.wire.Packet;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Moves the messages of one connection into the database. It takes the packets that have arrived,
+ * stores them, syncs the disk, and only then acknowledges them. Not thread-safe.
+ *
+ * @param isWanted returns false when the connection is to end
+ */
+record MessagePump(
+    BrokerConnection connection,
+    MqttSource source,
+    Subscriptions subscriptions,
+    MessageWriter writer,
+    IntakeState state,
+    InstantSource clock,
+    BooleanSupplier isWanted) {
+  private static final Duration POLL = Duration.ofMillis(250);
+  private static final Duration SUBSCRIBE_AGAIN = Duration.ofSeconds(30);
+  private static final int PACKETS_MAX = 1024;
+  private static final int BYTES_MAX = 2 << 20;
+
+  void run() throws IOException, InterruptedException {
+    subscriptions.request();
+    long requestedNanos = System.nanoTime();
+    while (isWanted.getAsBoolean()) {
+      if (subscriptions.areSettled()) {
+        state.set(true, subscriptions.problem());
+      }
+      pump();
+      boolean isDone = subscriptions.areSettled() && subscriptions.problem().isEmpty();
+      if (!isDone && System.nanoTime() - requestedNanos > SUBSCRIBE_AGAIN.toNanos()) {
+        if (!subscriptions.areSettled()) {
+          state.set(
+              true,
+              "the broker does not respond to the subscription: set qos to 1 if it lacks QoS 2");
+        }
+        subscriptions.request();
+        requestedNanos = System.nanoTime();
+      }
+    }
+    connection.disconnect();
+  }
+
+  private void pump() throws IOException, InterruptedException {
+    List<Packet> packets = new ArrayList<>();
+    List<Write> writes = new ArrayList<>();
+    IOException broken = null;
+    try {
+      gather(packets, writes);
+    } catch (IOException failure) {
+      broken = failure; // the broker does not repeat messages with QoS 0
+    }
+    boolean isStored = writes.isEmpty() || store(writes);
+    if (broken != null) {
+      throw broken;
+    }
+    if (isStored) {
+      connection.acknowledge(packets);
+    }
+    for (Packet packet : packets) {
+      if (packet instanceof Packet.Subscribed response) {
+        subscriptions.granted(response);
+      } else if (packet instanceof Packet.Unsubscribed) {
+        subscriptions.ended();
+      }
+    }
+  }
+
+  private void gather(List<Packet> packets, List<Write> writes) throws IOException {
+    int bytes = 0;
+    do {
+      Packet packet = connection.read(POLL);
+      if (packet == null) {
+        return;
+      }
+      packets.add(packet);
+      if (packet instanceof Packet.Publish publish) {
+        Instant time = state.received(clock.instant(), publish.qos());
+        writes.add(
+            new Write.Received(
+                publish, new Message(publish.topic(), publish.payload(), time, UUID.randomUUID())));
+        bytes += publish.topic().length() + publish.payload().length();
+      } else if (packet instanceof Packet.Release release) {
+        writes.add(new Write.Released(release.id()));
+      }
+    } while (packets.size() < PACKETS_MAX && bytes < BYTES_MAX && connection.hasInput());
+  }
+
+  /** Repeats the writes until they are on the disk. Returns false if the connection ends first. */
+  private boolean store(List<Write> writes) throws IOException, InterruptedException {
+    while (true) {
+      try {
+        writer.write(source, writes, state::count);
+        return true;
+      } catch (DefraException failure) {
+        state.set(
+            true,
+            "messages are not acknowledged, and the broker drops them when its queue is full: "
+                + failure.text());
+      }
+      for (int i = 0; i < 4; i++) {
+        if (!isWanted.getAsBoolean()) {
+          return false;
+        }
+        Thread.sleep(POLL.toMillis());
+      }
+      connection.keepAlive();
+    }
+  }
+}

@@ -1,0 +1,203 @@
+package io.defradb.mqtt;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
+import io.defradb.fleet.mqtt.MqttIntake;
+import io.defradb.fleet.mqtt.MqttSource;
+import io.defradb.logging.Loggers;
+import io.defradb.mqtt.wire.BrokerConnection;
+import io.defradb.mqtt.wire.Credentials;
+import java.io.EOFException;
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+
+/**
+ * Keeps a node subscribed to its broker, on a thread of its own. It connects again after a failure,
+ * and when its source changes. Thread-safe.
+ */
+public final class MqttSubscriber implements MqttIntake {
+  private static final Logger LOG = Loggers.get("mqtt");
+  private static final Duration PAUSE_MIN = Duration.ofMillis(250);
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(4);
+  private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
+  private static final Duration STOP_WAIT = Duration.ofSeconds(2);
+
+  /** A connection that ends sooner has not solved the last problem. */
+  private static final Duration STABLE = Duration.ofSeconds(10);
+
+  private final Database database;
+  private final Supplier<Optional<MqttSource>> sources;
+  private final Credentials credentials;
+  private final InstantSource clock;
+  private final MessageWriter writer;
+  private final IntakeState state = new IntakeState();
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Thread thread;
+  private volatile Socket socket = new Socket(Proxy.NO_PROXY);
+
+  /**
+   * Creates a subscriber, which waits for {@link #start}.
+   *
+   * @param sources returns the current source, without blocking. It throws a {@link DefraException}
+   *     with the reason if the node cannot use its source
+   * @param owner writes the documents, and owns the protected documents
+   */
+  public MqttSubscriber(
+      Database database,
+      Supplier<Optional<MqttSource>> sources,
+      Credentials credentials,
+      Principal owner,
+      InstantSource clock,
+      ThreadFactory threads) {
+    this.database = database;
+    this.sources = sources;
+    this.credentials = credentials;
+    this.clock = clock;
+    this.writer = new MessageWriter(database, owner);
+    this.thread = threads.newThread(this::run);
+  }
+
+  public void start() {
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      Duration pause = Duration.ZERO;
+      while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS)) {
+        long begin = System.nanoTime();
+        boolean hasSource = attempt();
+        boolean isAgain = !pause.isZero() && System.nanoTime() - begin < STABLE.toNanos();
+        pause =
+            !hasSource
+                ? IDLE_PAUSE
+                : isAgain ? Collections.min(List.of(pause.multipliedBy(2), PAUSE_MAX)) : PAUSE_MIN;
+      }
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Runs one connection, and returns whether one was tried. */
+  private boolean attempt() throws InterruptedException {
+    try {
+      MqttSource source = sources.get().orElse(null);
+      state.use(source == null ? "" : source.broker());
+      if (source == null) {
+        state.set(false, "");
+        return false;
+      }
+      writer.check(source);
+      subscribe(source);
+    } catch (IOException failure) {
+      fail("the broker is unavailable: " + describe(failure));
+    } catch (DefraException failure) {
+      fail(failure.getMessage());
+      return false;
+    } catch (RuntimeException failure) {
+      LOG.error("The MQTT subscriber failed", failure);
+      fail("the subscriber has failed; see the node's log");
+    }
+    return true;
+  }
+
+  private void fail(String problem) {
+    if (closed.getCount() > 0) {
+      state.set(false, problem);
+    }
+  }
+
+  private void subscribe(MqttSource source) throws IOException, InterruptedException {
+    String clientId = source.clientId().isEmpty() ? storedClientId() : source.clientId();
+    socket = new Socket(Proxy.NO_PROXY);
+    try (var connection = new BrokerConnection(socket)) {
+      boolean hasSession = connection.connect(source, clientId, credentials);
+      var subscriptions = new Subscriptions(database, connection, source, clientId, hasSession);
+      BooleanSupplier isWanted =
+          () -> closed.getCount() > 0 && sources.get().equals(Optional.of(source));
+      new MessagePump(connection, source, subscriptions, writer, state, clock, isWanted).run();
+    }
+  }
+
+  private String storedClientId() {
+    ConflictRetry.OWN.commit(database, it -> new StoredSession(it.local()).clientId());
+    database.sync();
+    return database.read(it -> new StoredSession(it.local()).clientId());
+  }
+
+  private static String describe(IOException failure) {
+    if (failure instanceof EOFException) {
+      return "it has closed the connection. If it does so at once, check the port, TLS and the client ID";
+    }
+    if (failure instanceof SSLException) {
+      return "TLS has failed; check --mqtt-ca-file and --mqtt-cert-file: " + failure.getMessage();
+    }
+    return failure instanceof UnknownHostException
+        ? "its name is unknown"
+        : String.valueOf(failure.getMessage());
+  }
+
+  @Override
+  public Status status() {
+    long kept;
+    try {
+      kept = database.read(transaction -> new RejectedMessages(transaction).count());
+    } catch (DefraException reportedByTheStore) {
+      kept = 0;
+    }
+    return state.status(kept);
+  }
+
+  @Override
+  public List<Rejection> rejections(long after, int max) {
+    return writer.rejections(after, max);
+  }
+
+  @Override
+  public Retry retry() {
+    return writer.retry(
+        sources
+            .get()
+            .orElseThrow(
+                () ->
+                    new DefraException(
+                        ErrorCode.INVALID_ARGUMENT, "this node has no rules for MQTT")));
+  }
+
+  @Override
+  public long discard(long upTo) {
+    return writer.discard(upTo);
+  }
+
+  /** Acknowledges the running batch and disconnects, unless that takes several seconds. */
+  @Override
+  public void close() {
+    closed.countDown();
+    try {
+      thread.join(STOP_WAIT.toMillis());
+      socket.close();
+      thread.join(STOP_WAIT.toMillis());
+    } catch (IOException failure) {
+      LOG.debug("Closing the connection to the broker failed", failure);
+    } catch (InterruptedException stop) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package io.defradb.mqtt;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Reason;
+import io.defradb.fleet.mqtt.MqttSource;
+import io.defradb.mqtt.wire.BrokerConnection;
+import io.defradb.mqtt.wire.Packet;
+import java.io.IOException;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/**
+ * Makes the filters of a stored session equal to those of a source. A filter that the session has
+ * is not requested again, because the broker would repeat its retained messages. Not thread-safe.
+ */
+final class Subscriptions {
+  private static final int FIRST_ERROR = 0x80;
+
+  private final Database database;
+  private final BrokerConnection connection;
+  private final MqttSource source;
+  private final StoredSession.State state;
+  private List<String> requested = List.of();
+  private List<String> ending = List.of();
+  private String problem = "";
+
+  /** Resumes the stored session, or begins a new session and reports the loss of the last. */
+  Subscriptions(
+      Database database,
+      BrokerConnection connection,
+      MqttSource source,
+      String clientId,
+      boolean hasSession) {
+    this.database = database;
+    this.connection = connection;
+    this.source = source;
+    this.state = new StoredSession.State(source.broker(), clientId, new TreeMap<>());
+    ConflictRetry.OWN.commit(database, transaction -> begin(transaction, hasSession));
+  }
+
+  private void begin(Transaction transaction, boolean hasSession) {
+    var session = new StoredSession(transaction.local());
+    StoredSession.State last = session.state();
+    boolean isSameClient = last != null && last.clientId().equals(state.clientId());
+    if (last != null && isSameClient && hasSession) {
+      state.filters().putAll(last.filters());
+    } else {
+      session.releaseAll();
+      if (last != null
+          && !last.filters().isEmpty()
+          && last.broker().equals(state.broker())
+          && isSameClient) {
+        new AccountStore(transaction).add(Reason.MQTT_SESSION_LOST, "", 1, List.of());
+      }
+    }
+    session.put(state);
+  }
+
+  /** Requests the missing filters before it ends the others, so that no message is missed. */
+  void request() throws IOException {
+    SortedSet<String> wanted = source.subscriptions();
+    requested =
+        wanted.stream().filter(it -> state.filters().getOrDefault(it, 0) != source.qos()).toList();
+    ending = state.filters().keySet().stream().filter(it -> !wanted.contains(it)).toList();
+    if (!requested.isEmpty()) {
+      requested.forEach(filter -> state.filters().put(filter, 0));
+      save();
+      connection.subscribe(requested, source.qos());
+    }
+    if (!ending.isEmpty()) {
+      connection.unsubscribe(ending);
+    }
+  }
+
+  void granted(Packet.Subscribed response) {
+    problem = "";
+    for (int i = 0; i < requested.size(); i++) {
+      int code = i < response.codes().size() ? response.codes().get(i) : FIRST_ERROR;
+      if (code >= FIRST_ERROR) {
+        problem =
+            "the broker rejects the subscription to "
+                + requested.get(i)
+                + ": let this node read the topic";
+      } else if (code == 0) {
+        problem =
+            "the broker grants only QoS 0 for " + requested.get(i) + ", so messages can be lost";
+      } else {
+        state.filters().put(requested.get(i), source.qos());
+      }
+    }
+    requested = List.of();
+    save();
+  }
+
+  void ended() {
+    ending.forEach(state.filters()::remove);
+    ending = List.of();
+    save();
+  }
+
+  /** Returns whether the broker has responded to the last request. */
+  boolean areSettled() {
+    return requested.isEmpty() && ending.isEmpty();
+  }
+
+  /** Returns why a filter is not in force; empty if all are. */
+  String problem() {
+    return problem;
+  }
+
+  private void save() {
+    ConflictRetry.OWN.commit(database, it -> new StoredSession(it.local()).put(state));
+    database.sync();
+  }
+}

@@ -1,0 +1,17 @@
+package io.defradb.mqtt;
+
+import io.defradb.fleet.mqtt.MqttIntake.Rejection;
+import io.defradb.mqtt.mapping.Message;
+import io.defradb.mqtt.wire.Packet;
+
+/** One step of a {@link MessageWriter}. */
+sealed interface Write {
+  /** Stores a message of the broker. */
+  record Received(Packet.Publish packet, Message message) implements Write {}
+
+  /** Forgets the ID of a message with QoS 2. */
+  record Released(int id) implements Write {}
+
+  /** Stores a message that was rejected. */
+  record Retried(Rejection kept, Message message) implements Write {}
+}

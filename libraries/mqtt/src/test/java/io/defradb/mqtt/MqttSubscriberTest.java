@@ -1,0 +1,279 @@
+package io.defradb.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.defradb.acp.Principal;
+import io.defradb.fleet.mqtt.MqttIntake;
+import io.defradb.fleet.mqtt.MqttIntake.Count;
+import io.defradb.fleet.mqtt.MqttIntake.Rejection;
+import io.defradb.fleet.mqtt.MqttSource;
+import io.defradb.fleet.yaml.MqttReader;
+import io.defradb.mqtt.testing.Mosquitto;
+import io.defradb.mqtt.wire.Credentials;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A subscriber with a real broker. */
+class MqttSubscriberTest {
+  private static final String SDL =
+      """
+      type Sample { id: String @generated  sensor: String  value: Float  at: DateTime }
+      type Reading @key(fields: ["sensor", "n"]) { sensor: String  n: Int  value: Float  at: DateTime }
+      type State @key(fields: ["device"]) { device: String  on: Boolean }
+      """;
+
+  private static final String RULES =
+      """
+        - {topic: plain/+sensor, collection: Sample, value: value, time: at}
+        - {topic: keyed/+sensor, collection: Reading, time: at}
+        - {topic: state/bridge, ignore: true}
+        - {topic: state/+device, collection: State, value: on, update: true}
+      """;
+
+  private final Site site = new Site(SDL);
+  private Mosquitto broker;
+  private MqttSubscriber subscriber;
+  private volatile MqttSource source;
+
+  @BeforeEach
+  void startBroker(@TempDir Path folder) throws IOException {
+    broker = new Mosquitto(folder).start();
+  }
+
+  @AfterEach
+  void stop() {
+    Optional.ofNullable(subscriber).ifPresent(MqttSubscriber::close);
+    Optional.ofNullable(broker).ifPresent(Mosquitto::close);
+  }
+
+  private void configure(String url, String version, String rules) {
+    source =
+        MqttReader.parse("broker: %s\nversion: %s\ntopics:\n%s".formatted(url, version, rules));
+  }
+
+  private void start() {
+    subscriber =
+        new MqttSubscriber(
+            site.database(),
+            () -> Optional.of(source),
+            Credentials.NONE,
+            Principal.ANONYMOUS,
+            InstantSource.system(),
+            Thread::new);
+    subscriber.start();
+  }
+
+  private void subscribe(String url, String version) {
+    configure(url, version, RULES);
+    start();
+    awaitProblem("");
+  }
+
+  private static ConditionFactory soon() {
+    return await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
+  }
+
+  private void awaitProblem(String part) {
+    soon()
+        .untilAsserted(
+            () -> {
+              MqttIntake.Status status = subscriber.status();
+              assertThat(
+                      part.isEmpty()
+                          ? status.isConnected() && status.problem().isEmpty()
+                          : status.problem().contains(part))
+                  .as("%s", status)
+                  .isTrue();
+            });
+  }
+
+  private void awaitCount(Count count, long expected) {
+    soon()
+        .untilAsserted(
+            () -> assertThat(subscriber.status().counts()).containsEntry(count, expected));
+  }
+
+  private static List<String> readings(int count) {
+    return IntStream.range(0, count).mapToObj("{\"n\":%d,\"value\":21.5}"::formatted).toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5,0", "5,1", "5,2", "3.1.1,0", "3.1.1,1", "3.1.1,2"})
+  void givenEqualReadings_whenTheyArePublished_thenEachIsADocument(String version, int qos)
+      throws Exception {
+    subscribe(broker.url(), version);
+    broker.publish("plain/pump", qos, Collections.nCopies(200, "21.5"));
+    awaitCount(Count.STORED, 200);
+    assertThat(site.values("Sample", "sensor", "value"))
+        .hasSize(200)
+        .containsOnly("[\"pump\",21.5]");
+    assertThat(site.values("Sample", "at")).doesNotHaveDuplicates();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "5,2,plain,Sample",
+    "3.1.1,2,plain,Sample",
+    "5,1,keyed,Reading",
+    "3.1.1,1,keyed,Reading"
+  })
+  void givenQos2OrAKey_whenAcknowledgementsAreLostAndTheNodeRestarts_thenNoMessageIsStoredTwice(
+      String version, int qos, String topic, String type) throws Exception {
+    try (var link = new LossyLink(broker.port())) {
+      subscribe(link.url(), version);
+      link.dropAcknowledgements();
+      broker.publish(
+          topic + "/pump", qos, qos == 2 ? Collections.nCopies(10, "21.5") : readings(10));
+      awaitCount(Count.STORED, 10);
+      soon().until(() -> link.droppedBytes() >= 40);
+      subscriber.close();
+      List<String> before = site.values(type, "at");
+      link.reset();
+      start();
+      awaitCount(Count.REPEATED, 10);
+      broker.publish(topic + "/fan", qos, qos == 2 ? List.of("21.5") : readings(1));
+      awaitCount(Count.STORED, 1);
+      assertThat(site.values(type, "at")).hasSize(11).containsAll(before);
+    }
+  }
+
+  @Test
+  void givenAStoredSession_whenTheNodeIsDown_thenItGetsTheMessagesLater() throws Exception {
+    subscribe(broker.url(), "5");
+    subscriber.close();
+    broker.publish("keyed/pump", 1, readings(3000));
+    start();
+    awaitCount(Count.STORED, 3000);
+    assertThat(site.account()).isEmpty();
+  }
+
+  @Test
+  void givenABrokerWithoutAStore_whenItRestarts_thenTheLossOfTheSessionIsReported()
+      throws Exception {
+    subscribe(broker.url(), "5");
+    broker.close();
+    awaitProblem("unavailable");
+    broker.start();
+    awaitProblem("");
+    assertThat(site.account()).containsExactly("mqtt_session_lost 1");
+    broker.publish("keyed/pump", 1, readings(1));
+    awaitCount(Count.STORED, 1);
+  }
+
+  @Test
+  void givenMessagesThatDoNotFit_thenTheOthersAreStoredAndARetryStoresWhatFitsLater()
+      throws Exception {
+    subscribe(broker.url(), "5");
+    broker.publish(
+        "keyed/pump",
+        2,
+        List.of(
+            "{\"n\":1,\"value\":1}",
+            "{\"n\":2,\"value\":2,\"rssi\":-70}",
+            "{\"n\":1,\"value\":3}",
+            "offline",
+            "{\"value\":5}",
+            "{\"n\":6,\"value\":6}"));
+    broker.publish(new byte[3 << 20], "-t", "keyed/pump", "-q", "1", "-s");
+    awaitCount(Count.REJECTED, 5);
+    assertThat(site.values("Reading", "n", "value")).containsExactlyInAnyOrder("[1,1]", "[6,6]");
+    assertThat(subscriber.rejections(0, 10))
+        .extracting(Rejection::reason)
+        .satisfiesExactly(
+            reason -> assertThat(reason).contains("no field", "rssi"),
+            reason -> assertThat(reason).contains("same key"),
+            reason -> assertThat(reason).contains("JSON"),
+            reason -> assertThat(reason).contains("lacks a field of the key"),
+            reason -> assertThat(reason).contains("larger than"));
+    assertThat(site.account()).containsExactly("mqtt_rejected 5");
+
+    configure(
+        broker.url(),
+        "5",
+        "  - {topic: keyed/+sensor, collection: Reading, fields: [n, value], update: true}");
+    assertThat(subscriber.retry()).isEqualTo(new MqttIntake.Retry(1, 4));
+    assertThat(site.values("Reading", "n", "value"))
+        .containsExactlyInAnyOrder("[1,1]", "[2,2]", "[6,6]");
+    assertThat(site.account()).containsExactly("mqtt_rejected 4");
+    assertThat(subscriber.discard(3)).isEqualTo(2);
+    assertThat(subscriber.rejections(0, 10)).extracting(Rejection::number).containsExactly(4L, 5L);
+  }
+
+  @Test
+  void givenMoreRejectedMessagesThanAreKept_thenTheNewestStayAndAllAreCounted() throws Exception {
+    subscribe(broker.url(), "5");
+    int count = RejectedMessages.COUNT_MAX + 50;
+    broker.publish("plain/pump", 1, Collections.nCopies(count, "warm"));
+    awaitCount(Count.REJECTED, count);
+    assertThat(subscriber.status().kept()).isEqualTo(RejectedMessages.COUNT_MAX);
+    assertThat(subscriber.rejections(0, 1)).extracting(Rejection::number).containsExactly(51L);
+    assertThat(site.account()).containsExactly("mqtt_rejected " + count);
+  }
+
+  @Test
+  void givenRetainedMessages_whenTheNodeSubscribes_thenStatesAreStoredAndReadingsAreNot()
+      throws Exception {
+    for (String topic : List.of("plain/pump", "state/lamp", "state/bridge")) {
+      broker.publish(new byte[] {'1'}, "-t", topic, "-q", "1", "-r", "-s");
+    }
+    subscribe(broker.url(), "3.1.1");
+    awaitCount(Count.IGNORED, 2);
+    awaitCount(Count.STORED, 1);
+    assertThat(site.values("State", "device", "on")).containsExactly("[\"lamp\",true]");
+    broker.publish("state/lamp", 1, List.of("OFF"));
+    awaitCount(Count.STORED, 2);
+    assertThat(site.values("State", "on")).containsExactly("[false]");
+    assertThat(site.values("Sample", "value")).isEmpty();
+  }
+
+  @Test
+  void givenAFullCollection_thenNothingIsAcknowledgedUntilItHasRoom() throws Exception {
+    subscribe(broker.url(), "5");
+    site.setFull("Sample", true);
+    broker.publish("plain/pump", 1, Collections.nCopies(30, "21.5"));
+    awaitProblem("not acknowledged");
+    subscriber.close();
+    site.setFull("Sample", false);
+    start();
+    awaitCount(Count.STORED, 30);
+    awaitProblem("");
+    assertThat(site.values("Sample", "value")).hasSize(30);
+  }
+
+  @Test
+  void givenARuleThatDoesNotFitItsType_thenMessagesWaitAtTheBroker() throws Exception {
+    subscribe(broker.url(), "5");
+    configure(broker.url(), "5", RULES.replace("value: value", "value: valeu"));
+    awaitProblem("no field \"valeu\"");
+    broker.publish("plain/pump", 1, List.of("1", "2"));
+    configure(broker.url(), "5", RULES);
+    awaitCount(Count.STORED, 2);
+  }
+
+  @Test
+  void givenARemovedRule_thenTheBrokerNoLongerSendsItsMessages() throws Exception {
+    subscribe(broker.url(), "5");
+    subscriber.close();
+    configure(broker.url(), "5", "  - {topic: keyed/+sensor, collection: Reading}");
+    start();
+    awaitProblem("");
+    broker.publish("plain/pump", 1, List.of("1"));
+    broker.publish("keyed/pump", 1, readings(1));
+    awaitCount(Count.STORED, 1);
+    assertThat(subscriber.status().counts()).containsEntry(Count.REJECTED, 0L);
+  }
+}
