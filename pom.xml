@@ -923,9 +923,13 @@
           <reportsDirectory>${project.build.directory}/surefire-reports/${tests.tier}</reportsDirectory>
           <systemPropertyVariables>
             <vectors>${vectors}</vectors>
+            <!-- The proxy of a test needs a password, which the JDK would not send. -->
+            <jdk.http.auth.tunneling.disabledSchemes>none</jdk.http.auth.tunneling.disabledSchemes>
             <!-- Seconds: a client forgets a quiet connection before a server closes it as it sends. -->
             <jdk.httpclient.keepalive.timeout>20</jdk.httpclient.keepalive.timeout>
           </systemPropertyVariables>
+          <!-- Tests dial only what they have started. -->
+          <excludedEnvironmentVariables>HTTPS_PROXY,https_proxy</excludedEnvironmentVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>

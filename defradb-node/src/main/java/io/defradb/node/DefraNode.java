@@ -26,6 +26,7 @@ import io.defradb.http.tls.TlsContext;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
 import io.defradb.identity.PublicIdentity;
+import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
 import io.defradb.replication.Replication;
@@ -339,6 +340,9 @@ public final class DefraNode implements AutoCloseable {
       services.peers().awaitPeers();
     }
     startMqtt();
+    if (services != null && config.net().reach().isOnApi()) {
+      httpServer.servePeers(this::adopt);
+    }
     httpServer.serve(
         databaseServices.httpApi(
             new Control(), callerChecks(), replication(), config.api().hasConsole()));
@@ -353,6 +357,10 @@ public final class DefraNode implements AutoCloseable {
           "The node has roles, but they restrict nobody, and anonymous callers are served: set api.require-auth in config.yaml");
     }
     scheduleWarmUp(peers());
+  }
+
+  private void adopt(UpgradedConnection connection) {
+    Objects.requireNonNull(peers(), "a purge is replacing the network").adopt(connection);
   }
 
   private void startMqtt() {

@@ -391,13 +391,27 @@ public record NodeConfig(
    * @param hasHolePunching whether relayed connections are replaced by direct ones
    * @param hasPortMapping whether the node makes its router forward the peer ports, by UPnP or
    *     NAT-PMP
+   * @param isOnApi whether peers can connect by WebSocket at the address of the HTTP API
+   * @param authorities PEM with the only certificates that are trusted in secure WebSockets; {@code
+   *     null} = those of the platform
    */
   public record Reach(
-      List<String> relays, boolean isRelay, boolean hasHolePunching, boolean hasPortMapping) {
+      List<String> relays,
+      boolean isRelay,
+      boolean hasHolePunching,
+      boolean hasPortMapping,
+      boolean isOnApi,
+      @Nullable Path authorities) {
     public static final Reach DEFAULT = new Reach(List.of(), false, true);
 
     public Reach {
       relays = List.copyOf(relays);
+    }
+
+    /** Creates settings without peers on the HTTP API, which trust the platform's certificates. */
+    public Reach(
+        List<String> relays, boolean isRelay, boolean hasHolePunching, boolean hasPortMapping) {
+      this(relays, isRelay, hasHolePunching, hasPortMapping, false, null);
     }
 
     /** Creates settings without port mapping. */

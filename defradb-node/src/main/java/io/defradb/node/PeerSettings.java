@@ -1,5 +1,8 @@
 package io.defradb.node;
 
+import io.defradb.client.TrustedCertificates;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.http.tls.TlsContext;
 import io.defradb.http.tls.TlsSettings;
 import io.defradb.identity.Identity;
@@ -9,6 +12,8 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.replication.service.NetworkSettings;
 import io.defradb.replication.service.PeerPolicy;
 import io.defradb.replication.service.ReplicationSettings;
+import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a node's configuration to the settings of the replication module. */
@@ -31,7 +36,17 @@ final class PeerSettings {
             reach.hasHolePunching()),
         config.hasDiscovery(),
         reach.hasPortMapping(),
-        files == null ? null : certificate(files));
+        files == null ? null : certificate(files),
+        trust(reach.authorities()));
+  }
+
+  private static @Nullable SSLContext trust(@Nullable Path authorities) {
+    try {
+      return authorities == null ? null : TrustedCertificates.read(authorities);
+    } catch (IllegalArgumentException unusable) {
+      throw new DefraException(
+          ErrorCode.INVALID_CONFIG, "cannot use --peer-ca-file: " + unusable.getMessage());
+    }
   }
 
   private static NetworkSettings.Certificate certificate(NodeConfig.Tls files) {

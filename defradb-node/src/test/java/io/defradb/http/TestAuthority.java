@@ -65,6 +65,12 @@ public record TestAuthority(String name, KeyPair keys, X509Certificate certifica
     return new TestAuthority("server", server, sign("server", server, name, keys, false));
   }
 
+  /** Returns a server certificate for a name that ends with {@code .test}. */
+  public TestAuthority server(String host) throws Exception {
+    KeyPair pair = ec("secp256r1");
+    return new TestAuthority(host, pair, sign(host, pair, name, keys, false));
+  }
+
   /** Returns a client certificate with a common name. */
   public TestAuthority client(String client) throws Exception {
     KeyPair pair = ec("secp256r1");
@@ -85,7 +91,9 @@ public record TestAuthority(String name, KeyPair keys, X509Certificate certifica
     extensions.addExtension(
         Extension.subjectAlternativeName,
         false,
-        new GeneralNames(new GeneralName(GeneralName.dNSName, "localhost")));
+        new GeneralNames(
+            new GeneralName(
+                GeneralName.dNSName, subject.endsWith(".test") ? subject : "localhost")));
     var content = new V3TBSCertificateGenerator();
     content.setSerialNumber(new ASN1Integer(BigInteger.valueOf(System.nanoTime())));
     content.setSignature(algorithm);

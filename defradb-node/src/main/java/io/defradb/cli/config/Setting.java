@@ -251,6 +251,16 @@ public enum Setting {
       "no-mdns",
       false,
       "Do not search for peers in the local network by multicast DNS"),
+  PEER_CA_FILE(
+      "net.cafile",
+      "peer-ca-file",
+      "",
+      "PEM file with the authorities that are trusted when a peer is dialled by https or wss"),
+  PEERS_ON_API(
+      "net.onapi",
+      "peers-on-api",
+      false,
+      "Accept peers by WebSocket at the address of the HTTP API"),
   P2P_ADDRESSES(
       "net.p2paddresses",
       "p2paddr",

@@ -95,6 +95,8 @@ public final class Settings {
           Setting.NO_HOLE_PUNCHING,
           Setting.NO_MDNS,
           Setting.NODE_ACP_SCOPE,
+          Setting.PEER_CA_FILE,
+          Setting.PEERS_ON_API,
           Setting.PORT_MAPPING,
           Setting.QUERY_TIMEOUT,
           Setting.SLOW_QUERY,

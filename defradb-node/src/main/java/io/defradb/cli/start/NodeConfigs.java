@@ -60,7 +60,9 @@ public final class NodeConfigs {
                 addresses(settings, Setting.RELAYS),
                 settings.isOn(Setting.RELAY_SERVICE),
                 !settings.isOn(Setting.NO_HOLE_PUNCHING),
-                settings.isOn(Setting.PORT_MAPPING)),
+                settings.isOn(Setting.PORT_MAPPING),
+                settings.isOn(Setting.PEERS_ON_API),
+                settings.path(Setting.PEER_CA_FILE)),
             topics(settings)),
         new NodeConfig.Acp(
             settings.isOn(Setting.NODE_ACP),

@@ -79,6 +79,8 @@ public final class StartCommand {
           Setting.NODE_ACP_SCOPE,
           Setting.P2P_ADDRESSES,
           Setting.PEERS,
+          Setting.PEER_CA_FILE,
+          Setting.PEERS_ON_API,
           Setting.PORT_MAPPING,
           Setting.PRIVATE_KEY_PATH,
           Setting.PUBLIC_KEY_PATH,

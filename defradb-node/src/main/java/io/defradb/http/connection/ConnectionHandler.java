@@ -6,6 +6,7 @@ import io.defradb.http.Response;
 import io.defradb.http.browser.BrowserRequestPolicy;
 import io.defradb.http.dispatch.ApiDeployment;
 import io.defradb.http.dispatch.Client;
+import io.defradb.http.dispatch.ForwardedClient;
 import io.defradb.http.dispatch.RequestExecution;
 import io.defradb.http.dispatch.RunningQuery;
 import io.defradb.http.dispatch.ServerContext;
@@ -15,6 +16,7 @@ import io.defradb.http.request.ReceivedRequest;
 import io.defradb.http.request.Refusal;
 import io.defradb.http.scheduling.Workers;
 import io.defradb.http.websocket.SocketHandshake;
+import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -30,8 +32,10 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -237,6 +241,10 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
       Workers.offer(server.workers(), () -> log(request, 200, 0));
       return;
     }
+    if (request.isWebSocketUpgrade() && !request.path().startsWith("/api/")) {
+      passToPeers(ctx, request);
+      return;
+    }
     // A page of another site continues below, where its request is rejected and audited.
     if (request.isWebSocketUpgrade()
         && SocketHandshake.isOffered(request)
@@ -266,6 +274,34 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<HttpObject> {
     request.memory().release();
     SocketHandshake.accept(ctx, request, server, client(ctx), clock::messageRead);
     ctx.channel().closeFuture().addListener(closed -> clock.stop());
+    Workers.offer(server.workers(), () -> log(request, 101, 0));
+  }
+
+  /** Passes the connection on to libp2p, which authenticates and limits its peers itself. */
+  private void passToPeers(ChannelHandlerContext ctx, ReceivedRequest request) {
+    Consumer<UpgradedConnection> peers = server.peers().get();
+    if (peers == null || isInputClosed || head != null || !waiting.isEmpty()) {
+      refuse(
+          ctx, request, Response.error(404, "this address accepts peers only with --peers-on-api"));
+      return;
+    }
+    request.memory().release();
+    clock.stop();
+    Client peer =
+        ForwardedClient.of(
+            request,
+            client(ctx),
+            server.settings().tls() != null,
+            server.served().get().httpApi().logins());
+    int port = ((InetSocketAddress) ctx.channel().remoteAddress()).getPort();
+    ctx.pipeline().remove(clock).remove(this);
+    try {
+      peers.accept(
+          new UpgradedConnection(
+              ctx.channel(), request.head(), new InetSocketAddress(peer.address(), port)));
+    } catch (RuntimeException unavailable) {
+      ctx.channel().close();
+    }
     Workers.offer(server.workers(), () -> log(request, 101, 0));
   }
 

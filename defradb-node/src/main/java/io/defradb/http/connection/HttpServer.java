@@ -17,6 +17,7 @@ import io.defradb.http.scheduling.LongQueryScheduler;
 import io.defradb.http.scheduling.WorkerPool;
 import io.defradb.http.scheduling.Workers;
 import io.defradb.http.tls.TlsContext;
+import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import io.defradb.logging.TaskFailures;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -44,6 +45,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +84,7 @@ public final class HttpServer implements AutoCloseable {
       new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final ServerContext context;
   private volatile @Nullable ApiDeployment apiDeployment;
+  private volatile @Nullable Consumer<UpgradedConnection> peers;
   private @Nullable Channel listener;
 
   /**
@@ -129,7 +132,8 @@ public final class HttpServer implements AutoCloseable {
             stats,
             new RequestLog(stats),
             memory,
-            new AtomicLong());
+            new AtomicLong(),
+            () -> peers);
   }
 
   private static List<String> ownNames(HttpSettings settings) {
@@ -185,6 +189,11 @@ public final class HttpServer implements AutoCloseable {
           ErrorCode.INVALID_CONFIG, "listen tcp " + name + ": " + bound.cause().getMessage());
     }
     listener = bound.channel();
+  }
+
+  /** Passes on the requests for WebSockets outside the API's paths, on their event loops. */
+  public void servePeers(Consumer<UpgradedConnection> adopter) {
+    peers = adopter;
   }
 
   /** Starts serving requests. */

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * Finds the client of a request that a proxy may have forwarded. Any sign of a proxy makes the
  * client remote, but only a trusted proxy can name its address or vouch for TLS.
  */
-final class ForwardedClient {
+public final class ForwardedClient {
   private static final String FOR = "X-Forwarded-For";
   private static final String PROTO = "X-Forwarded-Proto";
   private static final List<String> SIGNS =
@@ -23,7 +23,7 @@ final class ForwardedClient {
   private ForwardedClient() {}
 
   /** Returns the client. {@code peer} is the other end of the connection. */
-  static Client of(ReceivedRequest request, Client peer, boolean hasTls, LoginCheck logins) {
+  public static Client of(ReceivedRequest request, Client peer, boolean hasTls, LoginCheck logins) {
     if (!isForwarded(request)) {
       return peer;
     }

@@ -6,9 +6,12 @@ import io.defradb.http.browser.BrowserRequestPolicy;
 import io.defradb.http.browser.CorsPolicy;
 import io.defradb.http.scheduling.EventLoops;
 import io.defradb.http.scheduling.LongQueryScheduler;
+import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that all connections of the HTTP server share: settings, current endpoints, worker
@@ -18,6 +21,7 @@ import java.util.function.Supplier;
  * @param workers bounded; rejects with {@link java.util.concurrent.RejectedExecutionException}
  * @param probeWorkers bounded, too; for probes, which must not wait behind requests
  * @param longQueries scheduler of long queries
+ * @param peers returns what takes over the WebSockets of peers; {@code null} = none are accepted
  */
 public record ServerContext(
     HttpSettings settings,
@@ -31,4 +35,5 @@ public record ServerContext(
     HttpStats stats,
     RequestLog log,
     HeapBudget memory,
-    AtomicLong requestIds) {}
+    AtomicLong requestIds,
+    Supplier<@Nullable Consumer<UpgradedConnection>> peers) {}

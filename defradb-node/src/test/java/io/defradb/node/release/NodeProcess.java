@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +34,13 @@ final class NodeProcess implements AutoCloseable {
   private static final Duration START_WAIT = Duration.ofMinutes(2);
 
   private final Path root;
-  private final String host = "127.0.0.1:" + FreePorts.next();
+  private String host = "127.0.0.1:" + FreePorts.next();
+  private List<String> launcher = List.of();
   private final int peerPort;
+
+  /** Further variables for the next start. */
+  final Map<String, String> environment = new HashMap<>();
+
   private NodeProgram program;
   private @Nullable Process process;
   private @Nullable Person self;
@@ -49,6 +55,12 @@ final class NodeProcess implements AutoCloseable {
     this.peerPort = peerPort;
   }
 
+  /** Lets later starts run in a network namespace. */
+  void moveTo(SiteNetwork site) {
+    host = site.insideAddress + ":" + FreePorts.next();
+    launcher = site.launcher();
+  }
+
   /** Starts the node, and waits until it serves requests. */
   void start(String... flags) throws IOException {
     var words = new ArrayList<>(List.of("start", "--rootdir", root.toString(), "--url", host));
@@ -60,6 +72,8 @@ final class NodeProcess implements AutoCloseable {
     ProcessBuilder builder = program.command(words).redirectErrorStream(true);
     builder.redirectOutput(Redirect.appendTo(log.toFile()));
     builder.environment().put("DEFRA_KEYRING_SECRET", TestNodes.SECRET);
+    builder.environment().putAll(environment);
+    builder.command().addAll(0, launcher);
     Process started = builder.start();
     process = started;
     await()

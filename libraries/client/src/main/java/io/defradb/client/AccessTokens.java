@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.proxy.HttpProxy;
 import java.io.IOException;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -33,18 +33,17 @@ final class AccessTokens implements Supplier<String> {
   private static final long LIFETIME_SECONDS_MAX = 86_400;
 
   private final OidcClient client;
-  private final HttpClient http;
+  private final ProxiedClient provider;
   private final InstantSource clock;
   private String token = "";
   private Instant renewal = Instant.MIN;
   private Instant expiry = Instant.MIN;
 
-  AccessTokens(OidcClient client, @Nullable SSLContext tls, InstantSource clock) {
+  AccessTokens(
+      OidcClient client, @Nullable SSLContext tls, @Nullable HttpProxy proxy, InstantSource clock) {
     this.client = client;
     this.clock = clock;
-    var builder =
-        HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT);
-    this.http = (tls == null ? builder : builder.sslContext(tls)).build();
+    this.provider = new ProxiedClient(client.tokenUrl(), TIMEOUT, tls, proxy);
   }
 
   /** Throws FORBIDDEN if the provider rejects the client, and UNAVAILABLE for other failures. */
@@ -78,7 +77,8 @@ final class AccessTokens implements Supplier<String> {
             + (client.scope().isEmpty() ? "" : "&scope=" + encode(client.scope()))
             + (client.audience().isEmpty() ? "" : "&audience=" + encode(client.audience()));
     HttpRequest request =
-        HttpRequest.newBuilder(client.tokenUrl())
+        provider
+            .request(client.tokenUrl())
             .header(
                 "Authorization",
                 "Basic "
@@ -86,13 +86,13 @@ final class AccessTokens implements Supplier<String> {
             .header("Content-Type", "application/x-www-form-urlencoded")
             .POST(HttpRequest.BodyPublishers.ofString(form))
             .build();
-    var pending = http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
+    var pending = provider.http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray());
     try {
-      return parse(pending.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+      return parse(provider.checked(pending.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)));
     } catch (ExecutionException | TimeoutException failure) {
       throw new DefraException(
           ErrorCode.UNAVAILABLE,
-          "the OpenID provider is unavailable: " + client.tokenUrl(),
+          "the OpenID provider is unavailable" + provider.route() + ": " + client.tokenUrl(),
           failure);
     } catch (InterruptedException stopped) {
       Thread.currentThread().interrupt();

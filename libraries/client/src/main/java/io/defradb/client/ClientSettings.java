@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.proxy.HttpProxy;
 import java.net.URI;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -17,13 +18,24 @@ import org.jspecify.annotations.Nullable;
  *     until the headers and between any two parts
  * @param tls see {@link TrustedCertificates} and {@link ClientCertificate}; {@code null} = those of
  *     the platform
+ * @param proxy the way to a node with an https URL; {@code null} = none
  */
 public record ClientSettings(
     URI url,
     Supplier<String> bearerToken,
     Duration connectTimeout,
     Duration requestTimeout,
-    @Nullable SSLContext tls) {
+    @Nullable SSLContext tls,
+    @Nullable HttpProxy proxy) {
+  /** Creates settings without a proxy. */
+  public ClientSettings(
+      URI url,
+      Supplier<String> bearerToken,
+      Duration connectTimeout,
+      Duration requestTimeout,
+      @Nullable SSLContext tls) {
+    this(url, bearerToken, connectTimeout, requestTimeout, tls, null);
+  }
 
   /** Creates settings that trust the platform's certificates. */
   public ClientSettings(

@@ -19,7 +19,6 @@ import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
@@ -60,21 +59,16 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
 
   private final ClientSettings settings;
   private final String address;
-  private final HttpClient http;
+  private final ProxiedClient client;
   private final OpenReaders readers = new OpenReaders();
   private final ThreadTransaction<RemoteTransaction> transactions = new ThreadTransaction<>();
 
   public DefraClient(ClientSettings settings) {
     this.settings = settings;
     this.address = address(settings.url());
-    HttpClient.Builder builder =
-        HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(settings.connectTimeout());
-    if (settings.tls() != null) {
-      builder.sslContext(settings.tls());
-    }
-    this.http = builder.build();
+    this.client =
+        new ProxiedClient(
+            settings.url(), settings.connectTimeout(), settings.tls(), settings.proxy());
   }
 
   /** Returns an anonymous client of the node at a URL, such as {@code http://localhost:9181}. */
@@ -403,7 +397,8 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
             ? HttpRequest.BodyPublishers.noBody()
             : HttpRequest.BodyPublishers.ofByteArray(body);
     var request =
-        HttpRequest.newBuilder(URI.create(address + path))
+        client
+            .request(URI.create(address + path))
             .timeout(settings.requestTimeout())
             .method(method, publisher);
     String token = settings.bearerToken().get();
@@ -461,7 +456,7 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
   private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler)
       throws InterruptedException {
     try {
-      return http.send(request, handler);
+      return client.checked(client.http.send(request, handler));
     } catch (IOException e) {
       throw unavailable(e);
     }
@@ -476,7 +471,8 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
     Map<String, Object> context = new LinkedHashMap<>();
     context.put("URL", shownUrl());
     context.put("Reason", reason(e));
-    return new DefraException(ErrorCode.UNAVAILABLE, "no response from the node", context, e);
+    return new DefraException(
+        ErrorCode.UNAVAILABLE, "no response from the node" + client.route(), context, e);
   }
 
   /**

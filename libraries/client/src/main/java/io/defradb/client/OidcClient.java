@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.proxy.HttpProxy;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.function.Supplier;
@@ -32,7 +33,13 @@ public record OidcClient(URI tokenUrl, String id, String secret, String scope, S
    * @param tls for the connection to the provider; {@code null} = the platform's certificates
    */
   public Supplier<String> tokens(@Nullable SSLContext tls, InstantSource clock) {
-    return new AccessTokens(this, tls, clock);
+    return tokens(tls, null, clock);
+  }
+
+  /** Returns tokens that are requested through a proxy; {@code null} = directly. */
+  public Supplier<String> tokens(
+      @Nullable SSLContext tls, @Nullable HttpProxy proxy, InstantSource clock) {
+    return new AccessTokens(this, tls, proxy, clock);
   }
 
   @Override

@@ -17,13 +17,16 @@ import io.defradb.libp2p.transport.tcp.TcpLoops;
 import io.defradb.libp2p.transport.tcp.TcpSockets;
 import io.defradb.libp2p.transport.tcp.TcpTransport;
 import io.defradb.libp2p.transport.udp.UdpMulticastGroup;
+import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import io.defradb.libp2p.transport.websocket.WebSocketTls;
 import io.defradb.libp2p.transport.websocket.WebSocketTransport;
 import io.defradb.logging.Loggers;
+import io.defradb.proxy.HttpProxy;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadFactory;
@@ -49,6 +52,8 @@ public final class TcpHost implements AutoCloseable {
 
   private final TcpLoops loops;
   private final ThreadPoolExecutor lookups;
+  private final TcpSockets sockets;
+  private final WebSocketTransport webSockets;
   private final TlsSecurity tls;
   private final SecureRandom random;
   private final NetworkHost host;
@@ -104,15 +109,15 @@ public final class TcpHost implements AutoCloseable {
     loops = new TcpLoops(Math.min(cores, loopsMax), threads.apply("net"));
     lookups = lookups(threads.apply("lookup"));
     tls = new TlsSecurity(key, random, clock);
-    var sockets = new TcpSockets(loops, lookups);
+    sockets = new TcpSockets(loops, lookups);
+    webSockets = new WebSocketTransport(sockets, lookups, webSocketTls);
     var self = PeerId.of(key.publicKey());
     var yamux = new Yamux(YamuxSettings.DEFAULT);
     host =
         new NetworkHost(
             self,
             loops.next(),
-            List.of(
-                new TcpTransport(sockets), new WebSocketTransport(sockets, lookups, webSocketTls)),
+            List.of(new TcpTransport(sockets), webSockets),
             List.of(tls, new NoiseSecurity(key, random)),
             yamux,
             settings);
@@ -135,6 +140,23 @@ public final class TcpHost implements AutoCloseable {
 
   public NetworkHost host() {
     return host;
+  }
+
+  /**
+   * Lets TCP and WebSocket dials use the proxy of {@code HTTPS_PROXY} and {@code NO_PROXY}. A proxy
+   * that cannot be used is logged and ignored.
+   */
+  public void useProxy(Map<String, String> environment) {
+    try {
+      HttpProxy.of(environment).ifPresent(sockets::dialThrough);
+    } catch (DefraException invalid) {
+      LOG.atWarn().addKeyValue("Error", invalid.getMessage()).log("Ignoring HTTPS_PROXY");
+    }
+  }
+
+  /** Accepts a peer whose WebSocket an HTTP server has received. Call it on that event loop. */
+  public void adopt(UpgradedConnection connection) {
+    webSockets.adopt(connection, host::accept);
   }
 
   /**

@@ -2,6 +2,8 @@ package io.defradb.client.oneshot;
 
 import io.defradb.client.ClientCertificate;
 import io.defradb.client.TrustedCertificates;
+import io.defradb.error.DefraException;
+import io.defradb.proxy.HttpProxy;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -71,26 +73,60 @@ final class OneShotTransport {
     String host = name.isEmpty() ? "127.0.0.1" : unbracketed(name);
     String place = "dial tcp " + name + ":" + port;
     Socket socket = new Socket();
+    String proxyFailure = "";
     try {
-      socket.connect(address(host, port), connectMillisMax);
+      HttpProxy proxy = node.isSecure() ? proxy(host, port) : null;
+      if (proxy != null) {
+        proxyFailure = tunnel(socket, proxy, node.host() + ":" + port);
+      }
+      if (proxy == null || !proxyFailure.isEmpty()) {
+        socket.close();
+        socket = new Socket();
+        socket.connect(address(host, port), connectMillisMax);
+      }
       String certified = name.isEmpty() ? host : unbracketed(node.host());
       return node.isSecure() ? secured(socket, certified, port) : socket;
     } catch (UnknownHostException e) {
       socket.close();
-      throw new IOException("dial tcp: lookup " + name + ": no such host", e);
+      throw new IOException(proxyFailure + "dial tcp: lookup " + name + ": no such host", e);
     } catch (ConnectException e) {
       socket.close();
       String reason = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-      throw new IOException(place + ": connect: " + reason, e);
+      throw new IOException(proxyFailure + place + ": connect: " + reason, e);
     } catch (SocketTimeoutException e) {
       socket.close();
-      throw new IOException(place + ": i/o timeout", e);
+      throw new IOException(proxyFailure + place + ": i/o timeout", e);
     } catch (SSLException e) {
       socket.close();
       throw new IOException(reason(e), e);
     } catch (IOException e) {
       socket.close();
-      throw e;
+      throw proxyFailure.isEmpty() ? e : new IOException(proxyFailure + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the proxy of the environment for a host. A proxy of another kind is not used. */
+  private static @Nullable HttpProxy proxy(String host, int port) {
+    try {
+      return HttpProxy.of(System.getenv()).filter(it -> it.serves(host, port)).orElse(null);
+    } catch (DefraException otherKind) {
+      return null;
+    }
+  }
+
+  /** Opens a tunnel. Returns the beginning of an error message, or an empty string on success. */
+  private String tunnel(Socket socket, HttpProxy proxy, String target) {
+    try {
+      socket.connect(new InetSocketAddress(proxy.host(), proxy.port()), connectMillisMax);
+      socket.setSoTimeout(connectMillisMax);
+      String login =
+          proxy.authorization().map(it -> "Proxy-Authorization: " + it + "\r\n").orElse("");
+      String head = "CONNECT %1$s HTTP/1.1\r\nHost: %1$s\r\n%2$s\r\n".formatted(target, login);
+      socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+      int status = readHead(socket.getInputStream(), socket).status();
+      return status / 100 == 2 ? "" : proxy.refusal(status) + "; then: ";
+    } catch (IOException e) {
+      return proxy + " is unavailable: " + e.getMessage() + "; then: ";
     }
   }
 

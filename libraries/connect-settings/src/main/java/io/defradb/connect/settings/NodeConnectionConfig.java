@@ -7,6 +7,7 @@ import io.defradb.client.NodeTokens;
 import io.defradb.client.TrustedCertificates;
 import io.defradb.crypto.KeyType;
 import io.defradb.identity.Identity;
+import io.defradb.proxy.HttpProxy;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,13 +33,25 @@ public record NodeConnectionConfig(
     Optional<Identity> identity,
     Duration tokenLifetime,
     Optional<Path> trusted,
-    NodeLogin login) {
+    NodeLogin login,
+    Optional<HttpProxy> proxy) {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   static final int HUBS_MAX = 8;
 
   /** Copies the list. */
   public NodeConnectionConfig {
     urls = List.copyOf(urls);
+  }
+
+  /** Creates a connection without a proxy. */
+  public NodeConnectionConfig(
+      List<URI> urls,
+      Duration requestTimeout,
+      Optional<Identity> identity,
+      Duration tokenLifetime,
+      Optional<Path> trusted,
+      NodeLogin login) {
+    this(urls, requestTimeout, identity, tokenLifetime, trusted, login, Optional.empty());
   }
 
   /** Creates a connection that is anonymous or has an identity. */
@@ -66,6 +79,13 @@ public record NodeConnectionConfig(
     return Stream.of(text.split(",", -1)).map(String::strip).map(URI::create).toList();
   }
 
+  /** Parses the value of {@link NodeSetting#PROXY}. Throws INVALID_CONFIG. */
+  static Optional<HttpProxy> proxy(String value) {
+    return value.equals("environment")
+        ? HttpProxy.of(System.getenv())
+        : Optional.of(value).filter(url -> !url.isEmpty()).map(url -> HttpProxy.parse(url, ""));
+  }
+
   /** Returns the address of the node, or of the first hub. */
   public URI url() {
     return urls.get(0);
@@ -78,7 +98,8 @@ public record NodeConnectionConfig(
 
   /** Returns the connection to one hub, with another timeout. */
   public NodeConnectionConfig to(URI hub, Duration timeout) {
-    return new NodeConnectionConfig(List.of(hub), timeout, identity, tokenLifetime, trusted, login);
+    return new NodeConnectionConfig(
+        List.of(hub), timeout, identity, tokenLifetime, trusted, login, proxy);
   }
 
   /**
@@ -97,7 +118,8 @@ public record NodeConnectionConfig(
         key.isEmpty() ? Optional.empty() : Optional.of(Identity.parse(type, key)),
         Duration.ofMillis(Long.parseLong(values.apply(NodeSetting.TOKEN_LIFETIME))),
         trusted.isEmpty() ? Optional.empty() : Optional.of(Path.of(trusted)),
-        NodeLogin.of(values));
+        NodeLogin.of(values),
+        proxy(values.apply(NodeSetting.PROXY)));
   }
 
   /**
@@ -107,7 +129,7 @@ public record NodeConnectionConfig(
    */
   public DefraClient client(InstantSource clock) {
     if (login.oidc().isPresent()) {
-      return clientWith(login.oidc().get().tokens(null, clock));
+      return clientWith(login.oidc().get().tokens(null, proxy.orElse(null), clock));
     }
     if (login.apiKey().isPresent()) {
       return clientWith(login.apiKey()::get);
@@ -129,6 +151,7 @@ public record NodeConnectionConfig(
                 .certificate()
                 .map(pem -> ClientCertificate.read(pem, trusted.orElse(null)))
                 .or(() -> trusted.map(TrustedCertificates::read))
-                .orElse(null)));
+                .orElse(null),
+            proxy.orElse(null)));
   }
 }

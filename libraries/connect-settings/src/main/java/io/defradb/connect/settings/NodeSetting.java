@@ -75,6 +75,22 @@ public enum NodeSetting {
     }
   },
 
+  PROXY(
+      "defradb.proxy",
+      Type.PASSWORD,
+      "",
+      "http://USER:PASSWORD@HOST:PORT, or environment",
+      "HTTP proxy",
+      "Proxy for an https node and the OpenID provider; environment: the worker's HTTPS_PROXY and NO_PROXY.") {
+    @Override
+    void check(String value) {
+      try {
+        NodeConnectionConfig.proxy(value);
+      } catch (DefraException invalid) {
+        throw new IllegalArgumentException(invalid.getMessage(), invalid);
+      }
+    }
+  },
   IDENTITY_KEY(
       "defradb.identity.key",
       Type.PASSWORD,

@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 /** Reads {@code hubs}, {@code groups} and {@code peers}. */
 final class MemberReader {
   private static final String DEFAULT_GROUP = "default";
+  private static final Pattern URL = Pattern.compile("(?i)http(s?)://([^/@]+)((?:/[\\w./-]*)?)");
   private static final Pattern HOST_PORT =
       Pattern.compile("(?:\\[([0-9a-fA-F:.]+)]|([0-9.]+)|([\\w.-]+)):(\\d+)");
   private static final Pattern UNDIALABLE =
@@ -50,11 +51,11 @@ final class MemberReader {
   }
 
   private static Multiaddr address(YamlValue value) {
-    String text = value.text();
+    String text = value.text().matches("(?i)https?://.*") ? webSocket(value) : value.text();
     Matcher parts = HOST_PORT.matcher(text);
     boolean isHostPort = parts.matches();
     if (!isHostPort && !text.startsWith("/")) {
-      throw value.error("an address is host:port or a multiaddr, not " + Quotation.of(text));
+      throw value.error("an address is host:port, a URL or a multiaddr, not " + Quotation.of(text));
     }
     Multiaddr address =
         value.check(
@@ -70,6 +71,29 @@ final class MemberReader {
           "devices cannot dial " + text + ": give the host and port at which they reach the hub");
     }
     return address;
+  }
+
+  /** Returns the multiaddr at which a hub with the URL of an HTTP API accepts peers. */
+  private static String webSocket(YamlValue value) {
+    Matcher url = URL.matcher(value.text());
+    boolean isSecure = url.matches() && !url.group(1).isEmpty();
+    Matcher parts =
+        HOST_PORT.matcher(
+            !url.matches()
+                ? ""
+                : url.group(2).matches(".*:\\d+")
+                    ? url.group(2)
+                    : url.group(2) + (isSecure ? ":443" : ":80"));
+    if (!parts.matches()) {
+      throw value.error(
+          "the URL of a hub has the form https://HOST:PORT/PATH, where port and path are optional");
+    }
+    String path = url.group(3).replaceAll("^/|/$", "");
+    return host(parts)
+        + "/tcp/"
+        + parts.group(4)
+        + (isSecure ? "/tls/ws" : "/ws")
+        + (path.isEmpty() ? "" : "/http-path/" + (path + "/").replace("/", "%2F"));
   }
 
   private static String host(Matcher parts) {

@@ -35,6 +35,7 @@ public enum AddressProtocol {
   WS("ws", 477, AddressValue.NONE),
   WSS("wss", 478, AddressValue.NONE),
   HTTP("http", 480, AddressValue.NONE),
+  HTTP_PATH("http-path", 481, AddressValue.ESCAPED),
   /**
    * A host of this process, for tests. The code is from the private-use range and never sent to
    * peers.

@@ -3,6 +3,8 @@ package io.defradb.libp2p.address;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Multibase;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -79,6 +81,30 @@ enum AddressValue {
     @Override
     void check(Bytes bytes) {
       if (bytes.isEmpty() || utf8(bytes).indexOf('/') >= 0) {
+        throw new MalformedAddressException("invalid value");
+      }
+    }
+  },
+
+  /** Text whose slashes and other special characters are percent-encoded in the text form. */
+  ESCAPED(AddressValue.LENGTH_PREFIXED) {
+    @Override
+    String toText(Bytes bytes) {
+      return URLEncoder.encode(utf8(bytes), StandardCharsets.UTF_8);
+    }
+
+    @Override
+    Bytes toBytes(String text) {
+      try {
+        return Bytes.utf8(URLDecoder.decode(text, StandardCharsets.UTF_8));
+      } catch (IllegalArgumentException malformed) {
+        throw new MalformedAddressException("invalid escape");
+      }
+    }
+
+    @Override
+    void check(Bytes bytes) {
+      if (utf8(bytes).isEmpty()) {
         throw new MalformedAddressException("invalid value");
       }
     }

@@ -46,6 +46,7 @@ public final class DeviceServices implements AutoCloseable {
     var random = new SecureRandom();
     InstantSource clock = InstantSource.system();
     tcp = new TcpHost(key, random, clock, 1, DaemonThreads::new);
+    tcp.useProxy(System.getenv());
     NetworkHost host = tcp.host();
     Identify.serve(host, key, PeerNetwork.AGENT, clock);
     Ping.serve(host);

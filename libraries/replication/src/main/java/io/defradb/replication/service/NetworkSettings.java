@@ -5,6 +5,7 @@ import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerAddresses;
 import java.util.List;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  *     peers there, unless only this machine can reach it
  * @param hasPortMapping whether the node makes its router forward the peer ports
  * @param certificate certificate of secure WebSocket addresses; {@code null} = none
+ * @param trust verifies the secure WebSockets that are dialled; {@code null} = as the platform does
  */
 public record NetworkSettings(
     List<Multiaddr> addresses,
@@ -25,7 +27,19 @@ public record NetworkSettings(
     PeerReach.Settings reach,
     boolean hasDiscovery,
     boolean hasPortMapping,
-    @Nullable Certificate certificate) {
+    @Nullable Certificate certificate,
+    @Nullable SSLContext trust) {
+  /** Creates settings that trust the platform's certificates. */
+  public NetworkSettings(
+      List<Multiaddr> addresses,
+      List<PeerAddresses> peers,
+      PeerReach.Settings reach,
+      boolean hasDiscovery,
+      boolean hasPortMapping,
+      @Nullable Certificate certificate) {
+    this(addresses, peers, reach, hasDiscovery, hasPortMapping, certificate, null);
+  }
+
   public NetworkSettings {
     addresses = List.copyOf(addresses);
     peers = List.copyOf(peers);

@@ -16,6 +16,7 @@ import io.defradb.libp2p.host.PersistentPeers;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.protocol.kad.KadSettings;
 import io.defradb.libp2p.protocol.kad.Kademlia;
+import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import io.defradb.libp2p.transport.websocket.WebSocketTls;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
@@ -33,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.random.RandomGenerator;
+import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -71,12 +73,14 @@ public final class PeerNetwork implements AutoCloseable {
   public static PeerNetwork open(
       NetworkSettings settings, PrivateKey key, SecureRandom random, InstantSource clock) {
     NetworkSettings.Certificate certificate = settings.certificate();
-    WebSocketTls tls =
-        certificate == null
-            ? WebSocketTls.DEFAULT
-            : new WebSocketTls(WebSocketTls.DEFAULT.client(), certificate.engines());
+    SSLContext trust = settings.trust();
+    var tls =
+        new WebSocketTls(
+            trust == null ? WebSocketTls.DEFAULT.client() : () -> trust,
+            certificate == null ? null : certificate.engines());
     var limits = HostSettings.forConnections(OpenFileLimits.ofProcess().peerConnections());
     var tcp = new TcpHost(key, random, clock, LOOPS_MAX, DaemonThreads::new, tls, limits);
+    tcp.useProxy(System.getenv());
     List<KadSettings> networks = List.of(KadSettings.lan(), KadSettings.wan());
     var base =
         BaseProtocols.serve(tcp.host(), key, AGENT, settings.reach(), networks, random, clock);
@@ -101,12 +105,17 @@ public final class PeerNetwork implements AutoCloseable {
     List<KadSettings> networks =
         List.of(KadSettings.lan().withUsable(address -> true), KadSettings.wan());
     var base = BaseProtocols.serve(host, key, AGENT, reachSettings, networks, random, clock);
-    var settings = new NetworkSettings(addresses, peers, reachSettings, false, false, null);
+    var settings = new NetworkSettings(addresses, peers, reachSettings, false, false, null, null);
     return new PeerNetwork(host, base, settings, Optional.empty());
   }
 
   public Host host() {
     return host;
+  }
+
+  /** See {@link TcpHost#adopt}. */
+  void adopt(UpgradedConnection connection) {
+    sockets.orElseThrow().adopt(connection);
   }
 
   /** Returns the providers of blocks in the DHT. */

@@ -7,6 +7,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.protocol.bitswap.BitswapStats;
 import io.defradb.libp2p.protocol.gossipsub.GossipStats;
+import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replication;
@@ -234,5 +235,10 @@ public final class PeerServices implements AutoCloseable {
   public void close() {
     announcing.close();
     links.close(network::close);
+  }
+
+  /** Accepts a peer whose WebSocket the HTTP server has received. Call it on that event loop. */
+  public void adopt(UpgradedConnection connection) {
+    network.adopt(connection);
   }
 }

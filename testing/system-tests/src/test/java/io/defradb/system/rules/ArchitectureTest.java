@@ -58,6 +58,7 @@ class ArchitectureTest {
           "document",
           "identity",
           "storage",
+          "proxy",
           "logging",
           "cache",
           "heap",
@@ -103,8 +104,7 @@ class ArchitectureTest {
                     JavaClass.Predicates.resideOutsideOfPackages(
                         "io.defradb.libp2p..",
                         "io.defradb.error..",
-                        "io.defradb.logging..",
-                        "io.defradb.multiformats..",
+                        "io.defradb.logging..", "io.defradb.proxy..", "io.defradb.multiformats..",
                         "io.defradb.crypto..")))
         .check(classes);
   }

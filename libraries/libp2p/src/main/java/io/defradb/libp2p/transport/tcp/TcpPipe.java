@@ -45,14 +45,19 @@ final class TcpPipe extends ChannelInboundHandlerAdapter implements Pipe {
 
   /** Creates a pipe over a connected channel. */
   TcpPipe(Channel channel, SocketLayer layer, TcpLoops loops) {
+    this(channel, address((InetSocketAddress) channel.remoteAddress()), layer, loops);
+  }
+
+  /** Creates a pipe over a channel that a proxy connects with the TCP address {@code peer}. */
+  TcpPipe(Channel channel, Multiaddr peer, SocketLayer layer, TcpLoops loops) {
     this.channel = channel;
     this.loop = loops.of(channel.eventLoop());
     this.meter = new TransferMeter(loop);
     this.local = layer.address(address((InetSocketAddress) channel.localAddress()));
-    this.remote = layer.address(address((InetSocketAddress) channel.remoteAddress()));
+    this.remote = layer.address(peer);
   }
 
-  private static Multiaddr address(InetSocketAddress address) {
+  static Multiaddr address(InetSocketAddress address) {
     return Multiaddr.tcp(address.getAddress().getAddress(), address.getPort());
   }
 

@@ -3,10 +3,12 @@ package io.defradb.libp2p.transport.tcp;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.AddressProtocol;
+import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.NameLookup;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.Transport;
+import io.defradb.proxy.HttpProxy;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -25,12 +27,14 @@ import java.net.StandardSocketOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +50,7 @@ public final class TcpSockets {
   private final TcpLoops loops;
   private final NameLookup names;
   private final List<TcpListener> listening = new CopyOnWriteArrayList<>();
+  private volatile @Nullable ProxyDialer proxied;
 
   /**
    * Creates the sockets of a host.
@@ -67,9 +72,65 @@ public final class TcpSockets {
     return canDial(tcp) && NameLookup.isIp(tcp);
   }
 
-  /** Connects to a TCP address; see {@link Transport#dial}. */
+  /** Lets later dials use a proxy. */
+  public void dialThrough(HttpProxy proxy) {
+    proxied = new ProxyDialer(proxy, loops, names);
+  }
+
+  /**
+   * Connects to a TCP address; see {@link Transport#dial}. With a proxy, it tries both ways, so a
+   * proxy that is meant for other programs cuts off no peer. A private IP address is dialled
+   * directly first.
+   */
   public CompletionStage<Pipe> dial(Multiaddr tcp, Duration limit, SocketLayer layer) {
+    ProxyDialer proxy = proxied;
+    if (proxy == null || !proxy.serves(tcp)) {
+      return dialDirectly(tcp, limit, layer);
+    }
+    Duration each = limit.dividedBy(2);
+    Supplier<CompletionStage<Pipe>> direct = () -> dialDirectly(tcp, each, layer);
+    Supplier<CompletionStage<Pipe>> tunnelled = () -> proxy.dial(bootstrap(each), tcp, each, layer);
+    return NameLookup.isIp(tcp) && tcp.reach() != AddressReach.PUBLIC
+        ? either(direct, tunnelled)
+        : either(tunnelled, direct);
+  }
+
+  private static CompletionStage<Pipe> either(
+      Supplier<CompletionStage<Pipe>> first, Supplier<CompletionStage<Pipe>> second) {
+    return first
+        .get()
+        .exceptionallyCompose(
+            one ->
+                second
+                    .get()
+                    .exceptionally(
+                        other -> {
+                          throw new DefraException(
+                              ErrorCode.PEER_UNREACHABLE, reason(one) + "; then: " + reason(other));
+                        }));
+  }
+
+  private static String reason(Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : null;
+    return String.valueOf((cause == null ? failure : cause).getMessage());
+  }
+
+  private CompletionStage<Pipe> dialDirectly(Multiaddr tcp, Duration limit, SocketLayer layer) {
     return names.find(tcp).thenCompose(found -> connect(found, NameLookup.port(tcp), limit, layer));
+  }
+
+  /**
+   * Takes over a connection that another server has accepted. Call it on the channel's event loop.
+   *
+   * @param peer the other end, or the client of a reverse proxy there
+   */
+  public Pipe adopt(Channel channel, InetSocketAddress peer, SocketLayer layer) {
+    loops.own(channel);
+    channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
+    layer.addTo(channel.pipeline());
+    var pipe = new TcpPipe(channel, TcpPipe.address(peer), layer, loops);
+    channel.pipeline().addLast(pipe);
+    return pipe;
   }
 
   /** Connects from a listen port if possible; see {@link Transport#dialFromListenPort}. */
@@ -140,13 +201,7 @@ public final class TcpSockets {
       SocketLayer layer) {
     var dialled = new CompletableFuture<Pipe>();
     Bootstrap bootstrap =
-        new Bootstrap()
-            .group(loops.executors())
-            .channel(NioSocketChannel.class)
-            .option(ChannelOption.TCP_NODELAY, true)
-            .option(ChannelOption.AUTO_READ, false) // until the pipe can receive data
-            .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) limit.toMillis())
-            .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark())
+        bootstrap(limit)
             .handler(
                 new ChannelInitializer<Channel>() {
                   @Override
@@ -185,6 +240,16 @@ public final class TcpSockets {
           }
         });
     return dialled;
+  }
+
+  private Bootstrap bootstrap(Duration limit) {
+    return new Bootstrap()
+        .group(loops.executors())
+        .channel(NioSocketChannel.class)
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.AUTO_READ, false) // until the pipe can receive data
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) limit.toMillis())
+        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark());
   }
 
   /** Returns whether a dial failed because its local address is in use or unsuitable. */

@@ -31,8 +31,10 @@ record ServerLayer(WebSocketAddress own, Optional<Supplier<SSLEngine>> tls) impl
   @Override
   public void addTo(ChannelPipeline handlers) {
     tls.ifPresent(engines -> handlers.addLast(new SslHandler(engines.get())));
+    if (handlers.get(HttpServerCodec.class) == null) { // an adopted connection has its codec
+      handlers.addLast(new HttpServerCodec());
+    }
     handlers.addLast(
-        new HttpServerCodec(),
         new HttpObjectAggregator(HTTP_BODY_BYTES_MAX),
         new WebSocketServerProtocolHandler(
             WebSocketServerProtocolConfig.newBuilder()

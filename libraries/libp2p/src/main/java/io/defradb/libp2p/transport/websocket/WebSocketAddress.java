@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /**
  * A parsed libp2p WebSocket multiaddr: a TCP address followed by {@code /ws}, {@code /tls/ws},
- * {@code /tls/sni/NAME/ws} or {@code /wss}.
+ * {@code /tls/sni/NAME/ws} or {@code /wss}, and optionally {@code /http-path/PATH}.
  *
  * @param tcp the address of the socket
  * @param suffix the parts after it
@@ -40,9 +40,10 @@ record WebSocketAddress(Multiaddr tcp, List<Multiaddr.Part> suffix) {
     }
     var tcp = new Multiaddr(parts.subList(0, TCP_PARTS));
     List<Multiaddr.Part> suffix = parts.subList(TCP_PARTS, parts.size());
+    int end = suffix.size() - (address.last().protocol() == AddressProtocol.HTTP_PATH ? 1 : 0);
     boolean isWebSocket =
         TcpSockets.canDial(tcp)
-            && SUFFIXES.contains(suffix.stream().map(Multiaddr.Part::protocol).toList());
+            && SUFFIXES.contains(suffix.stream().limit(end).map(Multiaddr.Part::protocol).toList());
     return isWebSocket
         ? Optional.of(new WebSocketAddress(tcp, suffix)).filter(WebSocketAddress::hasValidHost)
         : Optional.empty();
@@ -85,6 +86,14 @@ record WebSocketAddress(Multiaddr tcp, List<Multiaddr.Part> suffix) {
   URI uri() {
     String host = host();
     String bracketed = host.contains(":") ? "[" + host + "]" : host;
-    return URI.create((isSecure() ? "wss://" : "ws://") + bracketed + ":" + port() + "/");
+    return URI.create((isSecure() ? "wss://" : "ws://") + bracketed + ":" + port() + "/" + path());
+  }
+
+  /** Returns the escaped path, without its first slash. */
+  private String path() {
+    Multiaddr.Part last = suffix.get(suffix.size() - 1);
+    return last.protocol() == AddressProtocol.HTTP_PATH
+        ? last.valueText().replace("%2F", "/").replace("+", "%20").replaceFirst("^/", "")
+        : "";
   }
 }

@@ -6,6 +6,12 @@ import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.Pipe;
 import io.defradb.libp2p.transport.Transport;
 import io.defradb.libp2p.transport.tcp.TcpSockets;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.EmptyHttpHeaders;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpServerCodec;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +24,8 @@ import javax.net.ssl.SSLEngine;
 
 /**
  * The libp2p WebSocket transport: dials and listens on {@code /tcp/…/ws}, {@code /tcp/…/tls/ws} and
- * {@code /tcp/…/wss}, for peers in browsers and behind HTTP proxies. Listeners accept every path.
+ * {@code /tcp/…/wss}, for peers in browsers and behind reverse proxies. A dialled address can end
+ * with {@code /http-path/…}. Listeners accept every path.
  */
 public final class WebSocketTransport implements Transport {
   private final TcpSockets sockets;
@@ -83,5 +90,25 @@ public final class WebSocketTransport implements Transport {
     Optional<Supplier<SSLEngine>> used =
         own.isSecure() ? Optional.ofNullable(engines) : Optional.empty();
     return sockets.listen(own.tcp(), new ServerLayer(own, used), accepted);
+  }
+
+  /** Responds to the request of a connection, on its event loop, and passes its pipe on. */
+  public void adopt(UpgradedConnection connection, Consumer<Pipe> accepted) {
+    var own = WebSocketAddress.of(Multiaddr.parse("/ip4/0.0.0.0/tcp/0/ws")).orElseThrow();
+    Channel channel = connection.channel();
+    accepted.accept(
+        sockets.adopt(channel, connection.client(), new ServerLayer(own, Optional.empty())));
+    HttpRequest head = connection.request();
+    channel
+        .pipeline()
+        .context(HttpServerCodec.class)
+        .fireChannelRead(
+            new DefaultFullHttpRequest(
+                head.protocolVersion(),
+                head.method(),
+                "/",
+                Unpooled.EMPTY_BUFFER,
+                head.headers(),
+                EmptyHttpHeaders.INSTANCE));
   }
 }

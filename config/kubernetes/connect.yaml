@@ -1,0 +1,61 @@
+# Both connectors on a worker of Strimzi. docs/kubernetes.md has the steps.
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaConnect
+metadata:
+  name: defradb
+  annotations: {strimzi.io/use-connector-resources: "true"}
+spec:
+  replicas: 2
+  bootstrapServers: my-cluster-kafka-bootstrap:9092
+  groupId: defradb-connect
+  configStorageTopic: defradb-connect-configs
+  offsetStorageTopic: defradb-connect-offsets
+  statusStorageTopic: defradb-connect-status
+  config:
+    exactly.once.source.support: enabled
+  build:
+    output: {type: docker, image: registry.example/defradb-connect:0.2.0}
+    plugins:
+      - name: defradb-source
+        artifacts:
+          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-source-0.2.0.zip"}
+      - name: defradb-sink
+        artifacts:
+          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-sink-0.2.0.zip"}
+---
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaConnector
+metadata:
+  name: readings
+  labels: {strimzi.io/cluster: defradb}
+spec:
+  class: io.defradb.connect.source.DefraSourceConnector
+  tasksMax: 1
+  config:
+    defradb.url: http://defradb-hub:9181
+    topic.prefix: defradb
+    collection.include.list: Reading
+    snapshot.after.restore: when_unsure
+    exactly.once.support: required
+    topic.creation.default.partitions: 3
+    topic.creation.default.replication.factor: -1
+---
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaConnector
+metadata:
+  name: settings
+  labels: {strimzi.io/cluster: defradb}
+spec:
+  class: io.defradb.connect.sink.DefraSinkConnector
+  tasksMax: 1
+  config:
+    defradb.url: http://defradb-hub:9181
+    topics: settings
+    collection.name.format: Setting
+    insert.mode: upsert
+    primary.key.mode: record_key
+    primary.key.fields: name
+    key.converter: org.apache.kafka.connect.storage.StringConverter
+    value.converter: org.apache.kafka.connect.json.JsonConverter
+    value.converter.schemas.enable: false
+    consumer.override.isolation.level: read_committed
