@@ -99,9 +99,9 @@ final class FleetView extends PeerView {
     return hasDelivered(entry)
         || entry.seq() <= lastShared.computeIfAbsent(chain, this::lastSharedSeq)
         || mayFetchBack(entry)
-        || isWrittenAlike(block, entry)
         || inherits(entry)
-        || (isHub() && entry.origin() instanceof Origin.Remote);
+        || (isHub() && entry.origin() instanceof Origin.Remote)
+        || isWrittenAlike(block, entry);
   }
 
   /**

@@ -6,7 +6,9 @@ import io.defradb.document.DocId;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.schema.CollectionVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.zip.CRC32;
 
@@ -20,6 +22,9 @@ import java.util.zip.CRC32;
 public final class Inheritance {
   private final PeerView view;
   private final List<Members.Predecessor> predecessors;
+
+  /** A filter may have to read the history of a document, so each document is tested once. */
+  private final Map<DocId, Long> lastWritable = new HashMap<>();
 
   public Inheritance(PeerView view) {
     this.view = view;
@@ -83,18 +88,21 @@ public final class Inheritance {
     DocId docId = entry.docId();
     return LoggedCollection.active(view.transaction, entry)
         .filter(this::isInherited)
-        .filter(
-            it ->
-                docId != null
-                    && writtenFilter(it)
-                        .filter(
-                            filter ->
-                                view.views
-                                        .scopes()
-                                        .matching(view.transaction, it, filter)
-                                        .lastSharedSeq(docId)
-                                    >= entry.seq())
-                        .isPresent());
+        .filter(it -> docId != null && lastWritableSeq(it, docId) >= entry.seq());
+  }
+
+  private long lastWritableSeq(CollectionVersion collection, DocId docId) {
+    return lastWritable.computeIfAbsent(
+        docId,
+        any ->
+            writtenFilter(collection)
+                .map(
+                    filter ->
+                        view.views
+                            .scopes()
+                            .matching(view.transaction, collection, filter)
+                            .lastSharedSeq(docId))
+                .orElse(0L));
   }
 
   private boolean isInherited(CollectionVersion collection) {
