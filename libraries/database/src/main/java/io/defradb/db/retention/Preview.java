@@ -12,6 +12,7 @@ import io.defradb.error.DefraException;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Snapshot;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -132,6 +133,14 @@ final class Preview {
       }
     } catch (DefraException failure) { // such as a filter whose field was removed
       problems.add(failure.getMessage());
+    }
+    long unmarkedUntil =
+        new RetentionRecords(transaction, collection).get(RetentionRecords.Figure.UNMARKED_UNTIL);
+    if (unmarkedUntil > 0 && !policy.connector().isEmpty() && policy.keepers().isEmpty()) {
+      problems.add(
+          "the markers up to "
+              + Instant.ofEpochSecond(unmarkedUntil)
+              + " have expired. If a peer sends an older document again, after its restore or with a later change, Kafka gets its commits twice: drop repeated CIDs there, or raise the size limit");
     }
     for (String name : uncutCounters) {
       problems.add(

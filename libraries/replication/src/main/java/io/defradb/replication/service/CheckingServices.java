@@ -25,7 +25,7 @@ final class CheckingServices {
             receiving.headSets,
             new CheckClient(receiving.headExchange.protocol()),
             receiving.unapplied,
-            receiving::fetch,
+            receiving::fetchCompared,
             pushing.replicators,
             followed,
             pushing.recovery::isRecovering,

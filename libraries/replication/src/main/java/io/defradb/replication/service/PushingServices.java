@@ -15,6 +15,7 @@ import io.defradb.replication.job.replicator.PushTarget;
 import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.job.restore.CommitRecovery;
 import io.defradb.replication.job.restore.CommitReturn;
+import io.defradb.replication.job.restore.KeyWarnings;
 import io.defradb.replication.job.restore.LostWrites;
 import io.defradb.replication.job.restore.MemberWrites;
 import io.defradb.replication.job.restore.SignedHeads;
@@ -63,6 +64,7 @@ final class PushingServices implements AutoCloseable {
     identities = transport.identities;
     clones = ClonedPeers.watch(host, context.random());
     var sender = new PushLogSender(transport.client);
+    var checks = new CheckClient(receiving.headExchange.protocol());
     target =
         new HostPushTarget(
             host,
@@ -76,7 +78,7 @@ final class PushingServices implements AutoCloseable {
             transport.views,
             new BatchSender(host, transport.pacer),
             transport.pacer,
-            new CheckClient(receiving.headExchange.protocol()),
+            checks,
             receiving.warnings,
             context.clock(),
             peer -> awaitStart(host, peer),
@@ -92,7 +94,7 @@ final class PushingServices implements AutoCloseable {
             context.clock(),
             context.settings().retryIntervals(),
             transport.filters);
-    var own = new FetchFilter(receiving.returns, context.clock(), true);
+    var own = new FetchFilter(receiving.returns, null, context.clock(), true);
     LostWrites lostWrites = LostWrites.atStart(database, receiving.warnings, did);
     var commitReturn =
         new CommitReturn(
@@ -104,7 +106,12 @@ final class PushingServices implements AutoCloseable {
             lostWrites,
             List.of(),
             workers);
-    truncated = new TruncatedHistories(host, commitReturn, receiving.warnings, context.scheduler());
+    truncated =
+        new TruncatedHistories(
+            host,
+            commitReturn,
+            new KeyWarnings(database, receiving.warnings, checks),
+            context.scheduler());
     recovery =
         new CommitRecovery(
             database,

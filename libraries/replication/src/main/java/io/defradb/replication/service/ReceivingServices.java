@@ -59,6 +59,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final UsedDocuments used;
   final DocumentReturns returns;
   private final FetchFilter filter;
+  private final FetchFilter offerFilter;
   private final ReceivedCollections received;
 
   final HeadSets headSets;
@@ -104,7 +105,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             fieldKeys);
     returns =
         new DocumentReturns(host, database, context.served().retention(), this::fetchAll, workers);
-    filter = new FetchFilter(returns, context.clock(), false);
+    filter = new FetchFilter(returns, warnings, context.clock(), false);
+    offerFilter = new FetchFilter(returns, null, context.clock(), false);
     receiver =
         new PushLogReceiver(
             database,
@@ -144,7 +146,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             scheduler);
     headSets = new HeadSets(database, workers);
     headExchange =
-        new HeadExchange(host, transport.gate, subscriptions, headSets, this::fetch, scheduler);
+        new HeadExchange(
+            host, transport.gate, subscriptions, headSets, this::fetchCompared, scheduler);
     reports = new HeadReports(headSets);
     used =
         new UsedDocuments(
@@ -187,8 +190,27 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
+    return fetch(filter, peer, collection, documents);
+  }
+
+  /** Without a subscription, a comparison has only the offers of what a replicator has pushed. */
+  CompletionStage<List<FetchedDocument>> fetchCompared(
+      PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
+    boolean isSubscribed =
+        returns
+            .database()
+            .read(SubscribedTopics::collectionIds)
+            .contains(collection.collectionId());
+    return fetch(isSubscribed ? filter : offerFilter, peer, collection, documents);
+  }
+
+  private CompletionStage<List<FetchedDocument>> fetch(
+      FetchFilter chosen,
+      PeerId peer,
+      CollectionVersion collection,
+      List<DocumentHeads> documents) {
     return views.rules().admission().admitsOffer(peer, collection)
-        ? filter.fetch(peer, collection, documents)
+        ? chosen.fetch(peer, collection, documents)
         : CompletableFuture.failedFuture(ReceivedCollections.rejection());
   }
 

@@ -15,6 +15,7 @@ import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,8 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node with a size limit forgets its markers, fingerprints and keys, and loses no write. */
 @Tag("slow")
@@ -119,14 +122,17 @@ class BoundedNodeTest extends RetentionNodes {
     edge.retention().set(READING, keepHistory(5));
     increment(edge, docId, 20);
     run(10);
-    assertThat(problems()).isEmpty();
+    assertThat(problems(edge, READING)).isEmpty();
 
     for (int i = 0; i < 20; i++) {
       edge.replica().update(READING, docId, "{\"load\":0.5}");
     }
     run(10);
 
-    assertThat(problems()).singleElement().asString().contains("Float counter load cannot be cut");
+    assertThat(problems(edge, READING))
+        .singleElement()
+        .asString()
+        .contains("Float counter load cannot be cut");
   }
 
   @Test
@@ -161,6 +167,59 @@ class BoundedNodeTest extends RetentionNodes {
         .containsExactly("not_pushed_again");
   }
 
+  @Test
+  void givenAHubWithExpiredMarkers_whenItSubscribesToOlderDocuments_thenItsStatusNamesThem() {
+    SimulatedNode offline = node("offline", true);
+    DocId missed = offline.replica().create(STOCK, "{\"sku\":\"missed\"}", EncryptionChoice.NONE);
+    fillHubThatForgets();
+    await(edge.replication().deleteReplicator(hub.asTarget(true)));
+    edge.stop();
+
+    hub.replication().collections().add(List.of(STOCK));
+    await(offline.host().connect(hub.addresses()));
+    run(120);
+
+    assertThat(hub.replication().warnings())
+        .filteredOn(it -> it.cause().equals("not_fetched"))
+        .flatExtracting(Warning::samples)
+        .containsExactly(missed.text());
+    assertThat(problems(hub, STOCK)).anyMatch(it -> it.contains("Kafka gets its commits twice"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"evicted, key_forgotten", "no policy, key_forgotten", "no replicator, key_unchecked"})
+  void givenAForgottenKey_whenItGetsItsFirstValuesAgain_thenTheStatusWarns(
+      String change, String cause) {
+    DocId valve = stock("valve", "1");
+    edge.replica().update(STOCK, valve, "{\"amount\":2}");
+    edge.retention().set(STOCK, maxSize());
+    load(0, 45, i -> stockWith("c" + i, "0 1"));
+    run(10);
+    switch (change) {
+      case "evicted" -> {
+        hub.retention().set(STOCK, afterKafka(Duration.ofSeconds(1), 0, 0));
+        deliver(hub, STOCK);
+      }
+      case "no policy" -> edge.retention().set(STOCK, null);
+      default -> await(edge.replication().deleteReplicator(hub.asTarget(true)));
+    }
+    run(30);
+
+    long before = warned(cause);
+
+    stock("valve", "1");
+    run(120);
+
+    assertThat(warned(cause)).isEqualTo(before + 1);
+  }
+
+  private long warned(String cause) {
+    return edge.replication().warnings().stream()
+        .filter(it -> it.cause().equals(cause))
+        .mapToLong(Warning::count)
+        .sum();
+  }
+
   private void fillHubThatForgets() {
     hub.retention().set(STOCK, afterKafka(null, 1_000_000, 0));
     for (int second = 0; second < 60; second++) {
@@ -171,8 +230,8 @@ class BoundedNodeTest extends RetentionNodes {
     assertThat(records(hub, STOCK, it -> it.get(Figure.UNMARKED_UNTIL)).longValue()).isPositive();
   }
 
-  private List<String> problems() {
-    var status = CompletableFuture.supplyAsync(() -> edge.retention().status(READING));
+  private List<String> problems(SimulatedNode node, String collection) {
+    var status = CompletableFuture.supplyAsync(() -> node.retention().status(collection));
     while (!status.isDone()) {
       run(1);
     }

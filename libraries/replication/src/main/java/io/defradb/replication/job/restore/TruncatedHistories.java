@@ -23,8 +23,6 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.digest.ChainHeads;
-import io.defradb.replication.gate.problem.Cure;
-import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.gate.reader.WrittenDocuments;
 import io.defradb.replication.job.replicator.PushProgress;
@@ -70,7 +68,7 @@ public final class TruncatedHistories {
 
   private final Host host;
   private final CommitReturn commitReturn;
-  private final Warnings warnings;
+  private final KeyWarnings warnings;
   private final Database database;
   private final Executor workers;
   private final Task task;
@@ -79,7 +77,7 @@ public final class TruncatedHistories {
   private final Set<Problem> examined = ConcurrentHashMap.newKeySet();
 
   public TruncatedHistories(
-      Host host, CommitReturn commitReturn, Warnings warnings, Scheduler scheduler) {
+      Host host, CommitReturn commitReturn, KeyWarnings warnings, Scheduler scheduler) {
     this.warnings = warnings;
     this.host = host;
     this.commitReturn = commitReturn;
@@ -109,7 +107,8 @@ public final class TruncatedHistories {
    * Keeps retention from evicting a created key before a peer was asked about it. Reads the store.
    */
   public Optional<RetentionPeers.Hold> hold(Transaction transaction, CollectionVersion collection) {
-    if (!hasExpiredKeys(transaction, collection) || connectedPeers().isEmpty()) {
+    if (!hasExpiredKeys(transaction, collection)
+        || (connectedPeers().isEmpty() && hasReplicators())) {
       return Optional.empty();
     }
     task.request();
@@ -123,6 +122,10 @@ public final class TruncatedHistories {
   private static boolean hasExpiredKeys(Transaction transaction, CollectionVersion collection) {
     return collection.identity().hasKey()
         && new RetentionRecords(transaction, collection).hasLastingExpired();
+  }
+
+  private boolean hasReplicators() {
+    return !commitReturn.replicators().peers().isEmpty();
   }
 
   private List<PeerId> connectedPeers() {
@@ -144,26 +147,8 @@ public final class TruncatedHistories {
   /** Reports a key that this node has created without knowing its earlier document. */
   private void warnIfForgotten(Transaction transaction, CollectionVersion collection, DocId docId) {
     if (hasExpiredKeys(transaction, collection) && mayBeRecreated(transaction, collection, docId)) {
-      warnings.add(
-          "key_forgotten",
-          collection.name(),
-          docId.text(),
-          "This node has written a key whose marker had expired, and has treated it as new. Defaults, nulls, counter totals, versions, skipped rows and encryption did not take the earlier document into account. Check the document, and raise the size limit",
-          Warnings.Lifetime.LASTING,
-          Cure.NONE);
+      warnings.forgotten(collection, docId);
     }
-  }
-
-  private void warnUnasked(PeerId peer, CollectionVersion collection, DocId docId) {
-    warnings.add(
-        "key_unchecked",
-        collection.name(),
-        docId.text(),
-        "This node no longer knows which keys it has written, and the peer "
-            + peer
-            + " is too old to be asked. If the key was written before, its older values can win there. Upgrade the peer, or choose write-once",
-        Warnings.Lifetime.PASSING,
-        Cure.NONE);
   }
 
   private static boolean isTruncated(Transaction transaction, CollectionVersion collection) {
@@ -215,7 +200,8 @@ public final class TruncatedHistories {
   /** Fetches the earlier commits of the stored documents that the next part of the log creates. */
   private CompletionStage<Outcome> examineCreations() {
     List<PeerId> peers = connectedPeers();
-    if (peers.isEmpty() || peers.stream().anyMatch(it -> host.peers().protocols(it).isEmpty())) {
+    if ((peers.isEmpty() && hasReplicators())
+        || peers.stream().anyMatch(it -> host.peers().protocols(it).isEmpty())) {
       return Outcome.DONE.now();
     }
     Map<CollectionVersion, List<DocId>> created = new LinkedHashMap<>();
@@ -223,6 +209,7 @@ public final class TruncatedHistories {
     if (batch.entries().isEmpty()) {
       return Outcome.DONE.now();
     }
+    created.forEach(this::warnIfUnpushed);
     CompletionStage<?> all = CompletableFuture.completedFuture(true);
     for (PeerId peer : peers) {
       for (Map.Entry<CollectionVersion, List<DocId>> next : created.entrySet()) {
@@ -231,7 +218,7 @@ public final class TruncatedHistories {
               all.thenComposeAsync(
                   done -> fetchEach(peer, next.getKey(), next.getValue()), workers);
         } else if (isPushed(peer, next.getKey())) {
-          next.getValue().forEach(docId -> warnUnasked(peer, next.getKey(), docId));
+          next.getValue().forEach(docId -> warnings.peerTooOld(peer, next.getKey(), docId));
         }
       }
     }
@@ -248,12 +235,26 @@ public final class TruncatedHistories {
         workers);
   }
 
+  /** Reports the keys of a collection that has a keeper, which no replicator reaches. */
+  private void warnIfUnpushed(CollectionVersion collection, List<DocId> docIds) {
+    if (commitReturn.replicators().peers().stream().noneMatch(peer -> isPushed(peer, collection))
+        && database.read(
+            it ->
+                hasExpiredKeys(it, collection)
+                    && !new RetentionRecords(it, collection).keepers().isEmpty())) {
+      docIds.forEach(docId -> warnings.noReplicator(collection, docId));
+    }
+  }
+
   /** Reads only pushed entries, because a push reports a key that is deleted at the hub. */
   private LogBatch readCreations(
       Transaction transaction, List<PeerId> peers, Map<CollectionVersion, List<DocId>> created) {
     long position = position(transaction);
     long pushed =
-        peers.stream().mapToLong(it -> new PushProgress(transaction, it).cursor()).max().orElse(0);
+        peers.stream()
+            .mapToLong(it -> new PushProgress(transaction, it).cursor())
+            .max()
+            .orElse(Long.MAX_VALUE);
     List<LogEntry> entries =
         LogBatch.read(transaction, position).entries().stream()
             .filter(it -> it.seq() <= pushed)
@@ -360,6 +361,9 @@ public final class TruncatedHistories {
             new PeerAddresses(peer, List.of()),
             new KeeperRequest.Listing(id, Sharing.UNFILTERED, ChainHeads.COLLECTION, docIds))
         .thenApply(WrittenDocuments::decode)
+        .thenComposeAsync(
+            page -> askAboutUnlisted(peer, collection, docIds, page).thenApply(done -> page),
+            workers)
         .thenApplyAsync(
             page -> {
               List<SentCommit> commits = new ArrayList<>();
@@ -410,5 +414,23 @@ public final class TruncatedHistories {
     return transaction.commits().tip(collection, docId).stream()
         .flatMap(tip -> tip.heads().stream())
         .anyMatch(head -> own.hasReceived(head, position(transaction), self));
+  }
+
+  /** A peer that has evicted a key ignores a new document that equals its earlier commits. */
+  private CompletionStage<Void> askAboutUnlisted(
+      PeerId peer, CollectionVersion collection, List<DocId> docIds, WrittenDocuments page) {
+    Set<DocId> listed =
+        page.documents().stream().map(ChainHeads::docId).collect(Collectors.toSet());
+    List<DocId> unlisted =
+        database.read(
+            transaction ->
+                page.hasEvicted() && hasExpiredKeys(transaction, collection)
+                    ? docIds.stream()
+                        .filter(
+                            it ->
+                                !listed.contains(it) && mayBeRecreated(transaction, collection, it))
+                        .toList()
+                    : List.of());
+    return warnings.askAboutEvicted(peer, collection, unlisted, workers);
   }
 }

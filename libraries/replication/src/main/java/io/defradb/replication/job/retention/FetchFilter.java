@@ -10,6 +10,9 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.Warning;
+import io.defradb.replication.gate.problem.Cure;
+import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
@@ -25,16 +28,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps this node from fetching back by itself what it has removed. Its methods read the store.
  * Thread-safe.
  *
+ * @param warnings gets the skipped documents that this node may never have had; {@code null} if it
+ *     has had them all
  * @param isOwn whether this node has sent the documents, so that it also skips what it has
  *     truncated or dropped since
  */
-public record FetchFilter(DocumentReturns returns, InstantSource clock, boolean isOwn)
+public record FetchFilter(
+    DocumentReturns returns, @Nullable Warnings warnings, InstantSource clock, boolean isOwn)
     implements DocumentFetcher {
+  private static final String NOT_FETCHED = "not_fetched";
+  private static final int COUNTED_MAX = 1_000;
+
   /** Fetches the documents that this node has not forgotten. The others are SKIPPED. */
   @Override
   public CompletionStage<List<FetchedDocument>> fetch(
@@ -73,9 +83,34 @@ public record FetchFilter(DocumentReturns returns, InstantSource clock, boolean 
         .thenComposeAsync(
             old -> {
               skipped.addAll(old);
+              if (warnings != null) {
+                warn(warnings, collection, old);
+              }
               return fetchRest(peer, collection, documents, skipped);
             },
             returns.workers());
+  }
+
+  /** A subscriber skips the same documents in each comparison, so their count has a limit. */
+  private static void warn(
+      Warnings warnings, CollectionVersion collection, List<DocumentHeads> old) {
+    long counted =
+        warnings.list().stream()
+            .filter(
+                it -> it.cause().equals(NOT_FETCHED) && it.collection().equals(collection.name()))
+            .mapToLong(Warning::count)
+            .sum();
+    old.stream()
+        .limit(Math.max(0, COUNTED_MAX - counted))
+        .forEach(
+            document ->
+                warnings.add(
+                    NOT_FETCHED,
+                    collection.name(),
+                    document.docId(),
+                    "A peer has documents that are older than this node's expired markers. This node has evicted them or has never had them, and has not fetched them. If it needs them, run p2p document sync. At most 1,000 are counted",
+                    Warnings.Lifetime.LASTING,
+                    Cure.NONE));
   }
 
   /**
