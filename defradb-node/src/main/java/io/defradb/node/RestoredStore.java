@@ -6,6 +6,7 @@ import io.defradb.backup.BackupManifest;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.DocumentReader;
+import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.PeerRecords;
 import io.defradb.db.erasure.RestoredOrders;
@@ -130,6 +131,16 @@ public final class RestoredStore implements AutoCloseable {
           new PeerRecords(transaction.local()).setRestored(true);
         });
     stopped.store().write(FeedState.renewal(manifest.store()), KeyValueStore.Durability.SYNC);
+  }
+
+  /** Keeps a copy of a node from taking the MQTT messages that wait for the original. */
+  public void forgetMqttSession() {
+    ConflictRetry.OWN.commit(
+        database(),
+        transaction -> {
+          transaction.local().delete(LocalState.Space.MQTT, new byte[] {'c'});
+          transaction.local().delete(LocalState.Space.MQTT, new byte[] {'s'});
+        });
   }
 
   private void noteGap(Transaction transaction, Instant from) {

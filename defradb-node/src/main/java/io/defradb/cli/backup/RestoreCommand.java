@@ -144,6 +144,9 @@ final class RestoreCommand {
     Optional<String> owner;
     try (var store = new RestoredStore(staged.store(), manifest, key, StartCommand.natives())) {
       store.renewFeed();
+      if (call.isOn("new-identity")) {
+        store.forgetMqttSession();
+      }
       seq = point == null ? manifest.seq() : rollBack(store, point, repository, backup);
       Backup known =
           later.restrict(

@@ -169,7 +169,8 @@ class MqttDeviceTest {
       throws Exception {
     try (var broker = new Mosquitto(folder.resolve("broker")).start();
         var hub = new NodeProcess(NodeProgram.CURRENT, folder.resolve("hub"));
-        var device = new NodeProcess(NodeProgram.CURRENT, folder.resolve("device"))) {
+        var device = new NodeProcess(NodeProgram.CURRENT, folder.resolve("device"));
+        var successor = new NodeProcess(NodeProgram.CURRENT, folder.resolve("successor"))) {
       hub.start("--no-mdns");
       String yaml =
           """
@@ -199,6 +200,15 @@ class MqttDeviceTest {
                   assertThat(FleetFile.member(hub, "pi").toString())
                       .contains("failing", "1 MQTT message of Reading"));
       assertThat(device.get("/mqtt/rejected").findValuesAsText("payload")).containsExactly("warm");
+      device.close();
+      broker.publish("plant/pump", 1, List.of("2"));
+      hub.send("POST", "/fleet/revoke", "{'name':'pi','keepCommits':true,'confirm':true}");
+      successor.start(
+          "--no-mdns",
+          "--join",
+          hub.send("POST", "/fleet/invite", invitation).get("token").asText());
+      soon().untilAsserted(() -> assertThat(values(hub)).contains("2"));
+
       broker.close();
       soon()
           .untilAsserted(

@@ -5,7 +5,9 @@ import io.defradb.fleet.mqtt.MqttIntake.Count;
 import io.defradb.logging.Loggers;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,7 @@ final class IntakeState {
   private boolean isConnected;
   private String problem = "";
   private boolean hasWarnedOfQos;
+  private boolean hasLostSession;
   private @Nullable Instant lastMessage;
 
   IntakeState() {
@@ -71,8 +74,17 @@ final class IntakeState {
     }
   }
 
-  synchronized MqttIntake.Status status(long kept) {
+  synchronized void noteLostSession() {
+    hasLostSession = true;
+    LOG.error("The previous MQTT session has ended, so messages may be lost");
+  }
+
+  synchronized MqttIntake.Status status(long kept, List<String> pathWarnings) {
+    List<String> warnings = new ArrayList<>(pathWarnings);
+    if (hasLostSession) {
+      warnings.add("a session has ended since the node's start, so messages may be lost");
+    }
     return new MqttIntake.Status(
-        broker, isConnected, problem, Map.copyOf(counts), kept, lastMessage);
+        broker, isConnected, problem, warnings, Map.copyOf(counts), kept, lastMessage);
   }
 }

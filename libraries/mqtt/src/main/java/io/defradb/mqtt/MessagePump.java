@@ -30,6 +30,7 @@ record MessagePump(
     BooleanSupplier isWanted) {
   private static final Duration POLL = Duration.ofMillis(250);
   private static final Duration SUBSCRIBE_AGAIN = Duration.ofSeconds(30);
+  private static final Duration DRAIN_MAX = Duration.ofMinutes(5);
   private static final int PACKETS_MAX = 1024;
   private static final int BYTES_MAX = 2 << 20;
 
@@ -55,7 +56,18 @@ record MessagePump(
     connection.disconnect();
   }
 
-  private void pump() throws IOException, InterruptedException {
+  /** Stores the messages that wait in the session, until none arrives or the time is over. */
+  void drain() throws IOException, InterruptedException {
+    long end = System.nanoTime() + DRAIN_MAX.toNanos();
+    int quietPolls = 0;
+    while (quietPolls < 2 && System.nanoTime() - end < 0 && isWanted.getAsBoolean()) {
+      quietPolls = pump() ? 0 : quietPolls + 1;
+    }
+    connection.disconnect();
+  }
+
+  /** Returns whether packets have arrived. */
+  private boolean pump() throws IOException, InterruptedException {
     List<Packet> packets = new ArrayList<>();
     List<Write> writes = new ArrayList<>();
     IOException broken = null;
@@ -78,6 +90,7 @@ record MessagePump(
         subscriptions.ended();
       }
     }
+    return !packets.isEmpty();
   }
 
   private void gather(List<Packet> packets, List<Write> writes) throws IOException {

@@ -27,6 +27,8 @@ final class MessageWriter {
 
   private static final int KEPT_AT_ONCE = 50;
 
+  final UnseenPaths paths = new UnseenPaths();
+
   private final Database database;
   private final Principal owner;
   private final ReentrantLock lock = new ReentrantLock(true);
@@ -70,7 +72,7 @@ final class MessageWriter {
     try (var ingest = new IngestTransaction(database, SOURCE, owner)) {
       var attempt =
           new WriteAttempt(
-              ingest, new MessageMapper(source, ingest.transaction().catalog(), owner));
+              ingest, new MessageMapper(source, ingest.transaction().catalog(), owner), paths);
       for (String misfit = null; done < writes.size() && misfit == null; done++) {
         misfit = misfits.get(writes.get(done));
         Optional.ofNullable(attempt.apply(writes.get(done), misfit)).ifPresent(results::add);

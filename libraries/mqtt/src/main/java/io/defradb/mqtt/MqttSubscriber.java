@@ -12,6 +12,7 @@ import io.defradb.mqtt.wire.BrokerConnection;
 import io.defradb.mqtt.wire.Credentials;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
@@ -126,14 +126,60 @@ public final class MqttSubscriber implements MqttIntake {
 
   private void subscribe(MqttSource source) throws IOException, InterruptedException {
     String clientId = source.clientId().isEmpty() ? storedClientId() : source.clientId();
-    socket = new Socket(Proxy.NO_PROXY);
-    try (var connection = new BrokerConnection(socket)) {
-      boolean hasSession = connection.connect(source, clientId, credentials);
-      var subscriptions = new Subscriptions(database, connection, source, clientId, hasSession);
-      BooleanSupplier isWanted =
-          () -> closed.getCount() > 0 && sources.get().equals(Optional.of(source));
-      new MessagePump(connection, source, subscriptions, writer, state, clock, isWanted).run();
+    writer.paths.retain(source.topics());
+    StoredSession.State last =
+        database
+            .read(it -> Optional.ofNullable(new StoredSession(it.local()).state()))
+            .orElse(null);
+    if (last != null
+        && last.broker().equals(source.broker())
+        && !last.clientId().equals(clientId)) {
+      endSession(source, last.clientId());
     }
+    if (isWanted(source)) {
+      try (BrokerConnection connection = newConnection()) {
+        pump(connection, source, clientId).run();
+      }
+    }
+  }
+
+  /** Stores the messages of the previous client ID, and deletes its session. */
+  private void endSession(MqttSource source, String clientId)
+      throws IOException, InterruptedException {
+    try {
+      try (BrokerConnection connection = newConnection()) {
+        pump(connection, source, clientId).drain();
+      }
+      if (isWanted(source)) {
+        try (BrokerConnection connection = newConnection()) {
+          connection.deleteSession(source, clientId, credentials);
+        }
+      }
+    } catch (ProtocolException rejected) {
+      LOG.atWarn()
+          .addKeyValue("Error", rejected.getMessage())
+          .log("Ending the previous MQTT session failed");
+    }
+  }
+
+  private BrokerConnection newConnection() {
+    socket = new Socket(Proxy.NO_PROXY);
+    return new BrokerConnection(socket);
+  }
+
+  private MessagePump pump(BrokerConnection connection, MqttSource source, String clientId)
+      throws IOException {
+    boolean hasSession = connection.connect(source, clientId, credentials);
+    var subscriptions = new Subscriptions(database, connection, source, clientId, hasSession);
+    if (subscriptions.hasLostSession()) {
+      state.noteLostSession();
+    }
+    return new MessagePump(
+        connection, source, subscriptions, writer, state, clock, () -> isWanted(source));
+  }
+
+  private boolean isWanted(MqttSource source) {
+    return closed.getCount() > 0 && sources.get().equals(Optional.of(source));
   }
 
   private String storedClientId() {
@@ -162,7 +208,7 @@ public final class MqttSubscriber implements MqttIntake {
     } catch (DefraException reportedByTheStore) {
       kept = 0;
     }
-    return state.status(kept);
+    return state.status(kept, writer.paths.warnings());
   }
 
   @Override

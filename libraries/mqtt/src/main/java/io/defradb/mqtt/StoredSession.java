@@ -9,6 +9,7 @@ import io.defradb.multiformats.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +21,18 @@ import org.jspecify.annotations.Nullable;
 record StoredSession(LocalState local) {
   private static final byte[] CLIENT_ID = {'c'};
   private static final byte[] SESSION = {'s'};
-  private static final byte UNRELEASED = 'u';
+  private static final byte HELD = 'u';
   private static final int DIGEST_BYTES = 8;
+  private static final int IDS = 65_535;
+
+  /**
+   * The last new packet ID, and the number of rising IDs that must still follow before the broker
+   * counts as using each ID only once per cycle.
+   */
+  private static final byte[] SEQUENCE = {'l'};
+
+  private static final byte[] FIRST_SEQUENCE = {0, 8};
+  private static final int DOUBT_AFTER_REUSE = 2_048;
 
   /**
    * A session that a broker has confirmed.
@@ -61,32 +72,58 @@ record StoredSession(LocalState local) {
     local.put(Space.MQTT, SESSION, out.toBytes());
   }
 
-  /** Notes that a message with QoS 2 is stored. */
-  void hold(Packet.Publish message) {
-    local.put(Space.MQTT, key(message.id()), digest(message));
+  /** What the session knows of a message with QoS 2. */
+  enum Delivery {
+    NEW,
+    STORED,
+    /** An equal message has had its ID, and the broker may have used the ID again since. */
+    DOUBTFUL
   }
 
   /**
-   * Returns whether a message with QoS 2 is stored already. The ID alone would not prove that,
-   * because a broker that has lost its newest state uses IDs again.
+   * Judges a message with QoS 2, and notes it as stored. The ID alone would prove nothing, because
+   * a broker that has lost its newest state uses IDs again. A released ID stays known, because
+   * Mosquitto sends released messages again after its restart.
    */
-  boolean holds(Packet.Publish message) {
-    return message.isResent()
-        && Arrays.equals(local.get(Space.MQTT, key(message.id())), digest(message));
+  Delivery hold(Packet.Publish message) {
+    byte[] digest = digest(message);
+    byte[] known = local.get(Space.MQTT, key(message.id()));
+    boolean isKnown =
+        message.isResent()
+            && known != null
+            && Arrays.equals(known, 0, DIGEST_BYTES, digest, 0, DIGEST_BYTES);
+    if (known != null && isKnown && known.length == DIGEST_BYTES) {
+      return Delivery.STORED;
+    }
+    var sequence =
+        new ByteSource(Objects.requireNonNullElse(local.get(Space.MQTT, SEQUENCE), FIRST_SEQUENCE));
+    int lastId = sequence.small();
+    int doubt = sequence.small();
+    boolean isBehind = Math.floorMod(lastId - message.id(), IDS) < IDS / 2;
+    local.put(Space.MQTT, key(message.id()), digest);
+    if (isKnown && isBehind) {
+      return doubt == 0 ? Delivery.STORED : Delivery.DOUBTFUL;
+    }
+    int nextDoubt = isBehind && lastId > 0 ? DOUBT_AFTER_REUSE : Math.max(0, doubt - 1);
+    local.put(
+        Space.MQTT, SEQUENCE, new ByteSink().varint(message.id()).varint(nextDoubt).toBytes());
+    return Delivery.NEW;
   }
 
   void release(int id) {
-    local.delete(Space.MQTT, key(id));
+    byte[] known = local.get(Space.MQTT, key(id));
+    if (known != null) {
+      local.put(Space.MQTT, key(id), Arrays.copyOf(known, DIGEST_BYTES + 1));
+    }
   }
 
-  void releaseAll() {
-    local
-        .list(Space.MQTT, new byte[] {UNRELEASED})
-        .forEach(it -> local.delete(Space.MQTT, it.key()));
+  void forgetMessages() {
+    local.delete(Space.MQTT, SEQUENCE);
+    local.list(Space.MQTT, new byte[] {HELD}).forEach(it -> local.delete(Space.MQTT, it.key()));
   }
 
   private static byte[] key(int id) {
-    return new byte[] {UNRELEASED, (byte) (id >> Byte.SIZE), (byte) id};
+    return new byte[] {HELD, (byte) (id >> Byte.SIZE), (byte) id};
   }
 
   private static byte[] digest(Packet.Publish message) {

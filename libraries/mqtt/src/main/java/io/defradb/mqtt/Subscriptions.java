@@ -27,6 +27,7 @@ final class Subscriptions {
   private List<String> requested = List.of();
   private List<String> ending = List.of();
   private String problem = "";
+  private boolean isLost;
 
   /** Resumes the stored session, or begins a new session and reports the loss of the last. */
   Subscriptions(
@@ -49,15 +50,18 @@ final class Subscriptions {
     if (last != null && isSameClient && hasSession) {
       state.filters().putAll(last.filters());
     } else {
-      session.releaseAll();
-      if (last != null
-          && !last.filters().isEmpty()
-          && last.broker().equals(state.broker())
-          && isSameClient) {
+      session.forgetMessages();
+      isLost = last != null && !last.filters().isEmpty();
+      if (isLost) {
         new AccountStore(transaction).add(Reason.MQTT_SESSION_LOST, "", 1, List.of());
       }
     }
     session.put(state);
+  }
+
+  /** Returns whether an earlier session has ended, so that messages may be lost. */
+  boolean hasLostSession() {
+    return isLost;
   }
 
   /** Requests the missing filters before it ends the others, so that no message is missed. */

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * the session. Not thread-safe.
  */
 final class WriteAttempt {
+  private static final String NEWER_VALUES = "the document of its key may have newer values";
+
   private final IngestTransaction ingest;
+  private final UnseenPaths paths;
   private final MessageMapper mapper;
   private final StoredSession session;
   private final RejectedMessages rejected;
@@ -33,7 +36,8 @@ final class WriteAttempt {
     }
   }
 
-  WriteAttempt(IngestTransaction ingest, MessageMapper mapper) {
+  WriteAttempt(IngestTransaction ingest, MessageMapper mapper, UnseenPaths paths) {
+    this.paths = paths;
     this.ingest = ingest;
     this.mapper = mapper;
     this.session = new StoredSession(ingest.transaction().local());
@@ -64,15 +68,16 @@ final class WriteAttempt {
   }
 
   private Count receive(Packet.Publish packet, Message message, @Nullable String misfit) {
-    if (packet.qos() == 2) {
-      if (session.holds(packet)) {
-        return Count.REPEATED;
-      }
-      session.hold(packet);
+    StoredSession.Delivery delivery =
+        packet.qos() == 2 ? session.hold(packet) : StoredSession.Delivery.NEW;
+    if (delivery == StoredSession.Delivery.STORED) {
+      return Count.REPEATED;
     }
-    Result result =
-        store(
-            message, packet.size(), packet.isRetained() ? Occasion.RETAINED : Occasion.NEW, misfit);
+    Occasion occasion =
+        packet.isRetained()
+            ? Occasion.RETAINED
+            : delivery == StoredSession.Delivery.NEW ? Occasion.NEW : Occasion.DOUBTFUL;
+    Result result = store(message, packet.size(), occasion, misfit);
     if (result.count == Count.REJECTED) {
       TopicMapping mapping = mapper.find(message.topic());
       rejected.add(
@@ -87,6 +92,7 @@ final class WriteAttempt {
   private enum Occasion {
     NEW,
     RETAINED,
+    DOUBTFUL,
     RETRY
   }
 
@@ -94,6 +100,9 @@ final class WriteAttempt {
 
   private Result store(Message message, int size, Occasion occasion, @Nullable String misfit) {
     TopicMapping mapping = mapper.find(message.topic());
+    if (occasion == Occasion.RETAINED && NEWER_VALUES.equals(misfit)) {
+      return new Result(Count.IGNORED, "");
+    }
     if (mapping == null || misfit != null) {
       return new Result(Count.REJECTED, misfit == null ? "no rule matches the topic" : misfit);
     }
@@ -107,7 +116,8 @@ final class WriteAttempt {
               ? "only the beginning of the payload was kept"
               : "the message is larger than " + BrokerConnection.MESSAGE_BYTES_MAX + " bytes");
     }
-    boolean isUpdating = mapping.rule().isUpdating() && occasion != Occasion.RETRY;
+    boolean isUpdating =
+        mapping.rule().isUpdating() && occasion != Occasion.RETRY && occasion != Occasion.RETAINED;
     TopicMapping.Write write;
     try {
       write = mapping.write(message, isUpdating);
@@ -117,11 +127,17 @@ final class WriteAttempt {
     if (occasion == Occasion.RETAINED && !write.isRepeatable()) {
       return new Result(Count.IGNORED, ""); // each new subscription would add a document
     }
+    if (occasion == Occasion.DOUBTFUL && !write.isRepeatable()) {
+      return new Result(
+          Count.REJECTED,
+          "the broker may have delivered the message before: discard it, or retry if it is missing");
+    }
+    paths.note(mapping.rule(), write.missingPaths());
     IngestResult.Status status = ingest(write.operation());
     if (status == IngestResult.Status.UPDATED && !isUpdating) {
       throw new MisfitException(
           mapping.rule().isUpdating()
-              ? "the document of its key may have newer values"
+              ? NEWER_VALUES
               : "another message has had the same key: add a field to the key, or `update: true` to the rule");
     }
     return new Result(status == IngestResult.Status.UNCHANGED ? Count.REPEATED : Count.STORED, "");

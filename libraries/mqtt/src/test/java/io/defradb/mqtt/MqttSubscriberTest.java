@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A subscriber with a real broker. */
 class MqttSubscriberTest {
@@ -275,5 +276,85 @@ class MqttSubscriberTest {
     broker.publish("keyed/pump", 1, readings(1));
     awaitCount(Count.STORED, 1);
     assertThat(subscriber.status().counts()).containsEntry(Count.REJECTED, 0L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"5", "3.1.1"})
+  void givenABacklogWithQos2_whenTheBrokerIsRestarted_thenEachMessageIsStoredOnce(String version)
+      throws Exception {
+    String[] settings = {"persistence true", "max_inflight_messages 1000"};
+    broker.close();
+    broker.start(settings);
+    subscribe(broker.url(), version);
+    subscriber.close();
+    broker.publish("plain/pump", 2, IntStream.range(0, 6_000).mapToObj(Integer::toString).toList());
+    start();
+    soon().until(() -> subscriber.status().counts().get(Count.STORED) > 1_500);
+
+    broker.close();
+    broker.start(settings);
+    broker.publish("plain/pump", 2, List.of("-1"));
+
+    soon().until(() -> site.values("Sample", "value").contains("[-1]"));
+    assertThat(site.values("Sample", "value")).hasSize(6_001).doesNotHaveDuplicates();
+    assertThat(site.account()).isEmpty();
+  }
+
+  @Test
+  void givenWaitingMessages_whenTheClientIdChangesAndChangesBack_thenEachIsStoredOnce()
+      throws Exception {
+    subscribe(broker.url(), "5");
+    MqttSource first = source;
+    subscriber.close();
+    broker.publish("plain/pump", 2, Collections.nCopies(50, "1"));
+
+    source = first.orClientId("gateway");
+    start();
+    awaitProblem("");
+    broker.publish("plain/pump", 2, Collections.nCopies(50, "2"));
+    awaitCount(Count.STORED, 100);
+    assertThat(subscriber.status().warnings())
+        .singleElement()
+        .asString()
+        .contains("session has ended");
+    subscriber.close();
+    source = first;
+    start();
+    awaitProblem("");
+    broker.publish("plain/pump", 2, List.of("3"));
+
+    soon().until(() -> site.values("Sample", "value").contains("[3]"));
+    assertThat(site.values("Sample", "value")).hasSize(101);
+  }
+
+  @Test
+  void givenAnOlderRetainedState_whenTheFilterChanges_thenTheNewerStateStays() throws Exception {
+    subscribe(broker.url(), "5");
+    broker.publish(new byte[] {'1'}, "-t", "state/lamp", "-q", "1", "-r", "-s");
+    broker.publish("state/lamp", 1, List.of("0"));
+    awaitCount(Count.STORED, 2);
+
+    configure(broker.url(), "5", RULES.replace("state/+device", "state/#device"));
+
+    awaitCount(Count.IGNORED, 1);
+    assertThat(site.values("State", "on")).containsExactly("[false]");
+  }
+
+  @Test
+  void givenAPathThatNoMessageHas_thenTheStatusWarnsUntilAMessageHasIt() throws Exception {
+    configure(
+        broker.url(),
+        "5",
+        "  - {topic: keyed/+sensor, collection: Sample, fields: {value: value, at: Time}}");
+    start();
+    awaitProblem("");
+
+    broker.publish("keyed/pump", 1, readings(10));
+    awaitCount(Count.STORED, 10);
+    assertThat(subscriber.status().warnings()).singleElement().asString().contains("has had Time");
+
+    broker.publish("keyed/pump", 1, List.of("{\"Time\":\"2026-01-01T00:00:00Z\"}"));
+    awaitCount(Count.STORED, 11);
+    assertThat(subscriber.status().warnings()).isEmpty();
   }
 }

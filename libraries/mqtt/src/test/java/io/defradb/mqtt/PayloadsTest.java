@@ -70,6 +70,7 @@ class PayloadsTest {
           """
       topic: t | t | {"at":"2026-01-31T12:00:00"} | timeZone
       topic: t, timeZone: Europe/Berlin | t | {"at":"2026-03-29T02:30:00"} | does not exist
+      topic: t, timeZone: Europe/Berlin | t | {"at":"2026-10-25T02:05:00"} | occurs twice
       topic: t | t | {"at":1700000000} | epoch
       topic: t, epoch: seconds | t | {"at":1700000000123} | too late
       topic: t | t | {"power":nan} | power

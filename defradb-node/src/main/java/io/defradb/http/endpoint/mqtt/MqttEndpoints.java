@@ -27,7 +27,7 @@ public final class MqttEndpoints {
       {"type":"object","properties":{"broker":{"type":"string"},"connected":{"type":"boolean"},
       "problem":{"type":"string"},"stored":{"type":"integer"},"repeated":{"type":"integer"},
       "ignored":{"type":"integer"},"rejected":{"type":"integer"},"kept":{"type":"integer"},
-      "lastMessage":{"type":"string"}}}\
+      "lastMessage":{"type":"string"},"warnings":{"type":"array","items":{"type":"string"}}}}\
       """;
 
   private static final String REJECTIONS =
@@ -113,7 +113,9 @@ public final class MqttEndpoints {
     for (MqttIntake.Count count : MqttIntake.Count.values()) {
       json.name(count.label()).number(status.counts().getOrDefault(count, 0L));
     }
-    json.name("kept").number(status.kept());
+    json.name("kept").number(status.kept()).name("warnings").beginArray();
+    status.warnings().forEach(json::string);
+    json.endArray();
     Optional.ofNullable(status.lastMessage())
         .ifPresent(time -> json.name("lastMessage").string(time.toString()));
     return json.endObject();

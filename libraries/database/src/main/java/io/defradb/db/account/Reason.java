@@ -126,7 +126,7 @@ public enum Reason {
       "The messages do not fit their rules or types. `defradb client mqtt rejected` lists the newest with their reasons. Correct the rule or the type, and run `defradb client mqtt retry`."),
   MQTT_SESSION_LOST(
       State.LOST,
-      "The broker had forgotten this node's session, with any messages that waited in it. Give the broker a persistent store, and let it keep sessions for longer than any outage."),
+      "The broker had forgotten this node's session, with any messages that waited in it, or the broker or the client ID was changed. Give the broker a persistent store, and let it keep sessions for longer than any outage."),
   REVOKED(
       State.WITHHELD,
       "This member was revoked, so no hub of its fleet accepts its changes. Export the documents"

@@ -14,6 +14,7 @@ public interface MqttIntake extends AutoCloseable {
    *
    * @param broker empty if the node has no broker
    * @param problem why messages are not stored; empty if there is no such reason
+   * @param warnings the signs that messages or values are missing
    * @param counts the messages since the node's start
    * @param kept the rejected messages that the node keeps
    * @param lastMessage {@code null} = none since the node's start
@@ -22,11 +23,12 @@ public interface MqttIntake extends AutoCloseable {
       String broker,
       boolean isConnected,
       String problem,
+      List<String> warnings,
       Map<Count, Long> counts,
       long kept,
       @Nullable Instant lastMessage) {
     /** The status of a node without a broker. */
-    public static final Status NONE = new Status("", false, "", Map.of(), 0, null);
+    public static final Status NONE = new Status("", false, "", List.of(), Map.of(), 0, null);
   }
 
   /** The result of a message. Each message counts once. */

@@ -57,6 +57,11 @@ public record MqttSource(
     return new Address(url.group(2).replaceAll("[\\[\\]]", ""), port, isSecure);
   }
 
+  /** Returns the source with a client ID, unless it has one. */
+  public MqttSource orClientId(String fallback) {
+    return clientId.isEmpty() ? new MqttSource(broker, version, qos, fallback, topics) : this;
+  }
+
   /** Returns the source with the values of its placeholders. Throws INVALID_ARGUMENT. */
   public MqttSource filled(UnaryOperator<String> placeholders) {
     return new MqttSource(

@@ -181,7 +181,7 @@ public final class FleetServices implements AutoCloseable {
 
   /**
    * Returns the MQTT broker that the description gives this member; empty if there is none, or if
-   * the member's labels do not fit. Does not block.
+   * the member's labels do not fit, or if it is revoked. Does not block.
    */
   public Optional<MqttSource> mqtt() {
     FleetState state = records.state().orElse(null);
@@ -190,7 +190,9 @@ public final class FleetServices implements AutoCloseable {
       known = new ResolvedBroker(state, state.mqtt());
       broker = known;
     }
-    return state == null || known == null ? Optional.empty() : known.source;
+    return state == null || known == null || member().hello.isSelfRevoked()
+        ? Optional.empty()
+        : known.source;
   }
 
   /** Starts to dial the hubs. */

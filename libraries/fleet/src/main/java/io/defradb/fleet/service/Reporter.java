@@ -124,6 +124,8 @@ final class Reporter {
     notes.addAll(waiting);
     notes.addAll(sentences(state, status.warnings()));
     tasks.note().ifPresent(notes::add);
+    Optional.ofNullable(intake)
+        .ifPresent(it -> it.status().warnings().forEach(warning -> notes.add("MQTT: " + warning)));
     for (Rejections.Rejection rejection : links.rejectedWrites()) {
       notes.add(
           "Rejected a commit from "

@@ -1,5 +1,6 @@
 package io.defradb.fleet.state;
 
+import io.defradb.db.log.ByteSink;
 import io.defradb.error.DefraException;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Hub;
@@ -11,6 +12,8 @@ import io.defradb.fleet.signed.Signed;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.multiformats.Sha256;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -117,9 +120,17 @@ public record FleetState(
       return member()
           .flatMap(
               self ->
-                  description().flatMap(it -> it.mqtt(self.role(), self.name(), self.labels())));
+                  description()
+                      .flatMap(it -> it.mqtt(self.role(), self.name(), self.labels()))
+                      .map(it -> it.orClientId(clientId(self.name()))));
     } catch (DefraException reportedByProblems) {
       return Optional.empty();
     }
+  }
+
+  /** A device that replaces another has its name, and so continues its session at the broker. */
+  private String clientId(String name) {
+    byte[] digest = Sha256.hash(new ByteSink().prefixed(charter().fleetId()).text(name).toBytes());
+    return "defradb" + HexFormat.of().formatHex(digest, 0, 8);
   }
 }

@@ -17,7 +17,7 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -31,6 +31,7 @@ record FieldValues(TopicRule rule, Instant received) {
   private static final Pattern LOCAL_TIME =
       Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?");
   private static final Pattern EPOCH = Pattern.compile("-?\\d{1,19}(\\.\\d{1,9})?");
+  private static final Duration DELAY_MAX = Duration.ofMinutes(10);
   private static final BigDecimal BILLION = BigDecimal.valueOf(1_000_000_000);
 
   /** Converts a payload that is one value. */
@@ -84,16 +85,31 @@ record FieldValues(TopicRule rule, Instant received) {
     }
   }
 
-  /** A time in the hour that occurs twice gets the offset that is nearer to its receipt. */
+  /** A time in the hour that occurs twice gets the offset that fits its receipt. */
   private Instant ofLocalTime(String field, String text) {
     if (rule.timeZone().isEmpty()) {
       throw invalid("the time has no offset: add timeZone to the rule", field, text);
     }
     LocalDateTime local = LocalDateTime.parse(text.replace(' ', 'T'));
-    return ZoneId.of(rule.timeZone()).getRules().getValidOffsets(local).stream()
+    List<ZoneOffset> offsets = ZoneId.of(rule.timeZone()).getRules().getValidOffsets(local);
+    if (offsets.isEmpty()) {
+      throw invalid("the time does not exist in " + rule.timeZone(), field, text);
+    }
+    return offsets.stream()
         .map(local::toInstant)
-        .min(Comparator.comparing(time -> Duration.between(time, received).abs()))
-        .orElseThrow(() -> invalid("the time does not exist in " + rule.timeZone(), field, text));
+        .filter(
+            time ->
+                offsets.size() == 1
+                    || Duration.between(time, received).abs().compareTo(DELAY_MAX) <= 0)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                invalid(
+                    "the time occurs twice in "
+                        + rule.timeZone()
+                        + ", and the message is too late to tell which is meant",
+                    field,
+                    text));
   }
 
   private Instant ofEpoch(String field, String text) {

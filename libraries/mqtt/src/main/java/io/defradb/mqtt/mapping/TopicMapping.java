@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A rule together with the type of its collection. Immutable. */
@@ -39,8 +40,9 @@ public final class TopicMapping {
    * The write of a message.
    *
    * @param isRepeatable whether another delivery of the message would have the same key
+   * @param missingPaths the paths of the rule that the payload lacks
    */
-  public record Write(IngestOperation operation, boolean isRepeatable) {}
+  public record Write(IngestOperation operation, boolean isRepeatable, Set<String> missingPaths) {}
 
   /** Throws INVALID_ARGUMENT if the rule does not fit the type; {@code null} = an ignoring rule. */
   TopicMapping(TopicRule rule, @Nullable CollectionVersion type) {
@@ -77,6 +79,11 @@ public final class TopicMapping {
   public Write write(Message message, boolean isUpdating) {
     var convert = new FieldValues(rule, message.time());
     Map<String, Value> values = ofPayload(message.payload(), convert);
+    Set<String> missingPaths =
+        rule.fields().entrySet().stream()
+            .filter(it -> !values.containsKey(it.getKey()))
+            .map(Map.Entry::getValue)
+            .collect(Collectors.toSet());
     Map<String, String> texts = new HashMap<>(rule.constants());
     texts.putAll(Objects.requireNonNull(filter.match(message.topic())));
     if (!rule.time().isEmpty()) {
@@ -116,7 +123,7 @@ public final class TopicMapping {
             EncryptionChoice.NONE,
             SourceRow.keeping(
                 isUpdating || rule.time().isEmpty() ? Set.of() : Set.of(rule.time())));
-    return new Write(operation, isRepeatable);
+    return new Write(operation, isRepeatable, missingPaths);
   }
 
   /** A time in a key has a single form, which is that of UTC. */

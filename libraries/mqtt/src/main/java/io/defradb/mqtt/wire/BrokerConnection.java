@@ -71,6 +71,18 @@ public final class BrokerConnection implements AutoCloseable {
   /** Connects, and returns whether the broker has a session of the client. */
   public boolean connect(MqttSource source, String clientId, Credentials credentials)
       throws IOException {
+    return open(source, credentials, request(source, clientId, credentials, true));
+  }
+
+  /** Connects only to delete the session of a client, and disconnects. */
+  public void deleteSession(MqttSource source, String clientId, Credentials credentials)
+      throws IOException {
+    open(source, credentials, request(source, clientId, credentials, false));
+    disconnect();
+  }
+
+  private boolean open(MqttSource source, Credentials credentials, MqttMessage request)
+      throws IOException {
     MqttSource.Address address = MqttSource.address(source.broker());
     plain.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
     plain.setTcpNoDelay(true);
@@ -86,7 +98,7 @@ public final class BrokerConnection implements AutoCloseable {
       socket = secure;
     }
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
-    send(List.of(request(source, clientId, credentials)));
+    send(List.of(request));
     MqttMessage response = codec.read(in.readUnsignedByte(), in).message();
     if (!(response instanceof MqttConnAckMessage accepted)) {
       throw new ProtocolException("it does not respond like an MQTT broker");
@@ -103,14 +115,15 @@ public final class BrokerConnection implements AutoCloseable {
     return accepted.variableHeader().isSessionPresent();
   }
 
-  private static MqttMessage request(MqttSource source, String clientId, Credentials credentials) {
+  private static MqttMessage request(
+      MqttSource source, String clientId, Credentials credentials, boolean isStored) {
     var properties = new MqttProperties();
-    properties.add(new MqttProperties.IntegerProperty(SESSION_EXPIRY, NEVER));
+    properties.add(new MqttProperties.IntegerProperty(SESSION_EXPIRY, isStored ? NEVER : 0));
     properties.add(new MqttProperties.IntegerProperty(RECEIVE_MAXIMUM, IN_FLIGHT_MAX));
     return MqttMessageBuilders.connect()
         .protocolVersion(source.version().equals("5") ? MqttVersion.MQTT_5 : MqttVersion.MQTT_3_1_1)
         .clientId(clientId)
-        .cleanSession(false)
+        .cleanSession(!isStored)
         .keepAlive(KEEP_ALIVE_SECONDS)
         .properties(properties)
         .username(credentials.username().isEmpty() ? null : credentials.username())
