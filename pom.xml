@@ -92,8 +92,10 @@
     <lz4.version>1.12.0</lz4.version>
     <micrometer.version>1.17.2</micrometer.version>
     <mock-oauth2-server.version>6.0.2</mock-oauth2-server.version>
+    <moquette.version>0.17</moquette.version>
     <netty.version>4.2.18.Final</netty.version>
     <nimbus-jose.version>10.11.1</nimbus-jose.version>
+    <paho.version>1.2.5</paho.version>
     <papaparse.version>5.5.3</papaparse.version>
     <parquet.version>1.17.1</parquet.version>
     <picocli.version>4.7.7</picocli.version>
@@ -121,6 +123,7 @@
     <mongo-kafka.version>2.0.1</mongo-kafka.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jmh.version>1.37</jmh.version>
+    <jnats.version>2.24.1</jnats.version>
     <objectbox.version>5.1.0</objectbox.version>
     <sqlite.version>3.54.1.0</sqlite.version>
     <jazzer.version>0.24.0</jazzer.version>
@@ -478,6 +481,21 @@
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.moquette</groupId>
+        <artifactId>moquette-broker</artifactId>
+        <version>${moquette.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.nats</groupId>
+        <artifactId>jnats</artifactId>
+        <version>${jnats.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.paho</groupId>
+        <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
+        <version>${paho.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

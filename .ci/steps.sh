@@ -50,5 +50,5 @@ npm_test() {
 
 # quickstart_check ARGUMENT...: counts records end to end, on ports that a running quickstart does not use.
 quickstart_check() {
-  ./quickstart "$@" --check --node-port 19181 --kafka-port 19092 --connect-port 18083 --p2p-port 19171
+  ./quickstart "$@" --check --node-port 19181 --kafka-port 19092 --connect-port 18083 --p2p-port 19171 --mqtt-port 11884
 }

@@ -22,8 +22,21 @@ jobs:
     with:
       script: ${{ matrix.script }}
 
+  test-arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install -y mosquitto mosquitto-clients
+      - run: mvn -B -ntp verify
+
   packages:
-    needs: test
+    needs: [test, test-arm64]
     strategy:
       fail-fast: false
       matrix:

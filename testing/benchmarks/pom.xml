@@ -39,6 +39,14 @@
       <version>${objectbox.version}</version>
       <scope>runtime</scope>
     </dependency>
+    <dependency>
+      <groupId>io.nats</groupId>
+      <artifactId>jnats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.paho</groupId>
+      <artifactId>org.eclipse.paho.client.mqttv3</artifactId>
+    </dependency>
     <!-- For the connectors' benchmark, which runs on the quickstart's class path. -->
     <dependency>
       <groupId>io.defradb</groupId>

@@ -9,24 +9,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** Types the commands of a fleet's operator at the first hub, and shows them. */
 final class FleetOperator {
   private final ServerSettings settings;
+  private final Sample sample;
   private final Terminal terminal;
   private final Path file;
 
   private record Exit(int code, String output, String errors) {}
 
-  FleetOperator(ServerSettings settings, Terminal terminal) {
+  FleetOperator(ServerSettings settings, Sample sample, Terminal terminal) {
+    this.sample = sample;
     this.settings = settings;
     this.terminal = terminal;
     this.file = settings.folder().resolve("fleet.yaml");
   }
 
-  /** Creates the fleet of {@code docker-compose.yml}, with its hubs on the loopback interface. */
+  /** Creates the fleet of the sample, with its hubs on the loopback interface. */
   void create() throws InterruptedException {
-    String yaml = read(settings.home().resolve("config/fleet.yaml"));
+    String yaml = read(settings.home().resolve("config").resolve(sample.fleetFile()));
+    for (Map.Entry<String, String> text : sample.replaced().entrySet()) {
+      yaml = yaml.replace(text.getKey(), text.getValue());
+    }
     for (LocalNode hub : settings.hubNodes()) {
       yaml =
           yaml.replace("/dns4/" + hub.name() + "/tcp/9171", "/ip4/127.0.0.1/tcp/" + hub.p2pPort());
@@ -49,21 +55,20 @@ final class FleetOperator {
     show(run("revoke", node.name()));
   }
 
-  void showStatus() throws InterruptedException {
+  /** Shows the status, and asserts that both comparisons find no difference. */
+  void conclude(Findings findings, Path lake) throws InterruptedException {
     show(run("status"));
-  }
-
-  /** Compares the members with their hubs, and returns the exit code. */
-  int check() throws InterruptedException {
-    return report(runFleet("check"));
+    terminal.line("Comparisons: the devices with their hubs, and the hubs with the lake");
+    findings.counted("exit code of fleet check", report(runFleet("check")), 0);
+    findings.counted("exit code of defradb-compare", compare(lake), 0);
   }
 
   /** Compares the hubs with the lake, and returns the exit code. */
-  int compare(Path lake) throws InterruptedException {
+  private int compare(Path lake) throws InterruptedException {
     List<String> arguments =
         List.of(
             "--source",
-            settings.connectUrl() + "/connectors/" + Names.SOURCE,
+            settings.connectUrl() + "/connectors/" + sample.source(),
             "--lake",
             lake.toAbsolutePath().toString());
     terminal.line("  $ defradb-compare %s", String.join(" ", arguments));

@@ -1,8 +1,6 @@
 package io.defradb.quickstart;
 
 import io.defradb.quickstart.server.ManagedProcess;
-import io.defradb.quickstart.server.QuickstartException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +14,6 @@ import java.util.Map;
 final class FleetScenario extends Scenario {
   private static final int AIRPORTS = 200;
   private static final int EDITED = 20;
-  private static final Duration WAIT = Duration.ofSeconds(120);
 
   private final LakeServer lake;
   private final FleetOperator operator;
@@ -65,10 +62,7 @@ final class FleetScenario extends Scenario {
     for (BridgeNode member : members()) {
       findings.equal("rows of lake and " + member.place().name(), rows, member.api().rows());
     }
-    operator.showStatus();
-    terminal.line("Comparisons: the devices with their hubs, and the hubs with the lake");
-    findings.counted("exit code of fleet check", operator.check(), 0);
-    findings.counted("exit code of defradb-compare", operator.compare(lake.folder()), 0);
+    operator.conclude(findings, lake.folder());
   }
 
   private void revoke() throws InterruptedException {
@@ -152,14 +146,6 @@ final class FleetScenario extends Scenario {
   }
 
   private void await(String what, ManagedProcess.Readiness isTrue) throws InterruptedException {
-    long began = System.nanoTime();
-    while (!isTrue.check()) {
-      lake.requireAlive();
-      if (System.nanoTime() - began > WAIT.toNanos()) {
-        throw new QuickstartException("Not true after " + WAIT.toSeconds() + " s: " + what);
-      }
-      Thread.sleep(250);
-    }
-    terminal.line("  %-39s after %.1f s", what, (System.nanoTime() - began) / 1e9);
+    lake.await(terminal, what, isTrue);
   }
 }

@@ -19,6 +19,7 @@ import java.util.Map;
  */
 public final class LakeServer implements AutoCloseable {
   private static final Duration START_WAIT = Duration.ofSeconds(30);
+  private static final Duration WAIT = Duration.ofSeconds(120);
 
   private final ServerSettings settings;
   private final ManagedProcess writer;
@@ -60,10 +61,29 @@ public final class LakeServer implements AutoCloseable {
     }
   }
 
+  /** Waits for a condition while the writer runs, and prints how long that took. */
+  void await(Terminal terminal, String what, ManagedProcess.Readiness isTrue)
+      throws InterruptedException {
+    long began = System.nanoTime();
+    while (!isTrue.check()) {
+      requireAlive();
+      if (System.nanoTime() - began > WAIT.toNanos()) {
+        throw new QuickstartException("Not true after " + WAIT.toSeconds() + " s: " + what);
+      }
+      Thread.sleep(250);
+    }
+    terminal.line("  %-39s after %.1f s", what, (System.nanoTime() - began) / 1e9);
+  }
+
   /** Returns the airports by DocID, as the lake's SQL returns them. */
   Map<String, Map<String, String>> airports() throws InterruptedException {
+    return documents("Airport");
+  }
+
+  /** Returns the documents of a collection by DocID. */
+  Map<String, Map<String, String>> documents(String collection) throws InterruptedException {
     Map<String, Map<String, String>> rows = new HashMap<>();
-    for (String line : query("documents", "--dir", folder().toString(), "Airport")) {
+    for (String line : query("documents", "--dir", folder().toString(), collection)) {
       try {
         JsonNode row = json.readTree(line);
         rows.put(row.path("_docID").asText(), NodeApi.values(row));

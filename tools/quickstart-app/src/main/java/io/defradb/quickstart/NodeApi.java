@@ -92,6 +92,12 @@ final class NodeApi {
     return "";
   }
 
+  /** Returns whether the node receives the messages of its MQTT broker. */
+  boolean isSubscribed() throws InterruptedException {
+    JsonNode status = client.call("GET", "/mqtt", null);
+    return status.path("connected").asBoolean() && status.path("problem").asText().isEmpty();
+  }
+
   /** Returns whether a source could continue on this hub after it has read another one. */
   boolean hasMarksOf(NodeApi other) throws InterruptedException {
     String feedId = DefraClient.encode(other.client.changesInfo().path("feedId").asText());

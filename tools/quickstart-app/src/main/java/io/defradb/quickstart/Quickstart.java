@@ -44,14 +44,16 @@ public final class Quickstart implements Callable<Integer> {
 
   @Parameters(
       arity = "0..1",
-      paramLabel = "[lake|fleet]",
+      paramLabel = "[lake|fleet|mqtt]",
       hideParamSyntax = true,
       description = {
         "lake: two edges and a hub, whose events become Parquet files with SQL over them. With",
         "--check the lake's rows must equal every node's collection after all",
         "kinds of failures, and a chart of throughput and lag is written: lake-run.svg.",
         "fleet: the lake behind two hubs, and three edges that join by token. With --check also a",
-        "schema change while an edge is offline, a revocation and a killed hub."
+        "schema change while an edge is offline, a revocation and a killed hub.",
+        "mqtt: sensors, an MQTT broker, a device, a hub and the lake. With --check both nodes are",
+        "killed, and the table must have each reading once."
       })
   String more = "";
 
@@ -105,6 +107,17 @@ public final class Quickstart implements Callable<Integer> {
       description = "The edge's port for peers (default: ${DEFAULT-VALUE}).")
   int p2pPort = 9171;
 
+  @Option(
+      names = "--mqtt-port",
+      paramLabel = "N",
+      description = "The MQTT broker's port (default: ${DEFAULT-VALUE}).")
+  int mqttPort = 1884;
+
+  @Option(
+      names = "--moquette",
+      description = "Use the MQTT broker Moquette even if Mosquitto is installed.")
+  boolean isMoquette;
+
   private final Terminal terminal;
   private final Interruption interruption;
 
@@ -134,15 +147,16 @@ public final class Quickstart implements Callable<Integer> {
   @Override
   public Integer call() throws Exception {
     Path data = folder.toAbsolutePath().normalize();
-    boolean isLake = more.equals("lake");
-    boolean isFleet = more.equals("fleet");
-    if (!isLake && !isFleet && !more.isEmpty()) {
-      throw new QuickstartException(
-          "'" + more + "' is unknown: the argument is 'lake' or 'fleet'.");
-    }
-    int edges = isFleet ? FLEET_EDGES : isLake ? LAKE_EDGES : hasPeers ? 1 : 0;
-    var settings =
-        new ServerSettings(home(), data, edges, nodePort, kafkaPort, connectPort, p2pPort, isFleet);
+    ServerSettings settings =
+        switch (more) {
+          case "" -> settings(data, hasPeers ? 1 : 0, 0);
+          case "lake" -> settings(data, LAKE_EDGES, 0);
+          case "fleet" -> settings(data, FLEET_EDGES, 2);
+          case "mqtt" -> settings(data, 1, 1);
+          default ->
+              throw new QuickstartException(
+                  "'" + more + "' is unknown: the argument is 'lake', 'fleet' or 'mqtt'.");
+        };
     if (isChecked && isResumed) {
       throw new QuickstartException(
           "--check needs a clean start: it cannot be combined with --resume.");
@@ -154,12 +168,50 @@ public final class Quickstart implements Callable<Integer> {
       if (!isResumed) {
         own.empty();
       }
-      return isLake || isFleet ? runLake(settings) : run(settings);
+      return switch (more) {
+        case "" -> run(settings);
+        case "mqtt" -> runMqtt(settings);
+        default -> runLake(settings);
+      };
     }
   }
 
+  private ServerSettings settings(Path data, int edges, int fleetHubs) {
+    return new ServerSettings(
+        home(), data, edges, nodePort, kafkaPort, connectPort, p2pPort, fleetHubs);
+  }
+
+  private int runMqtt(ServerSettings settings) throws Exception {
+    var broker = new MqttBroker(settings, mqttPort, isMoquette);
+    var bridge = new QuickstartPipeline(settings, Sample.readings(broker), terminal, LAKE_SOURCE);
+    var lake = new LakeServer(settings);
+    start(
+        settings,
+        bridge,
+        () -> {
+          lake.close();
+          bridge.close();
+          broker.close();
+        });
+    broker.start();
+    terminal.line("  %-16s %s", broker.name(), broker.address());
+    lake.start();
+    boolean isRight;
+    try (var sensors = new Sensors(broker.address())) {
+      var scenario = new MqttScenario(bridge, terminal, lake, sensors);
+      if (!isChecked) {
+        scenario.demonstrate();
+        return 0;
+      }
+      isRight = scenario.check();
+    }
+    lake.kill();
+    bridge.kill();
+    return isRight ? 0 : 1;
+  }
+
   private int runLake(ServerSettings settings) throws Exception {
-    var bridge = new QuickstartPipeline(settings, terminal, LAKE_SOURCE);
+    var bridge = new QuickstartPipeline(settings, Sample.AIRPORTS, terminal, LAKE_SOURCE);
     var lake = new LakeServer(settings);
     start(
         settings,
@@ -213,7 +265,7 @@ public final class Quickstart implements Callable<Integer> {
   }
 
   private int run(ServerSettings settings) throws Exception {
-    var bridge = new QuickstartPipeline(settings, terminal, Map.of());
+    var bridge = new QuickstartPipeline(settings, Sample.AIRPORTS, terminal, Map.of());
     start(settings, bridge, bridge::close);
     boolean isRight;
     try (var events = new EventsTopic(settings.kafkaAddress())) {

@@ -27,6 +27,7 @@ final class QuickstartPipeline implements AutoCloseable {
   private static final Duration CONNECTOR_WAIT = Duration.ofSeconds(120);
 
   private final ServerSettings settings;
+  private final Sample sample;
   private final Terminal terminal;
   private final Servers servers;
   private final List<BridgeNode> nodes;
@@ -37,7 +38,11 @@ final class QuickstartPipeline implements AutoCloseable {
 
   /** Creates the bridge. {@code sourceSettings} override those of the source connector's file. */
   QuickstartPipeline(
-      ServerSettings settings, Terminal terminal, Map<String, String> sourceSettings) {
+      ServerSettings settings,
+      Sample sample,
+      Terminal terminal,
+      Map<String, String> sourceSettings) {
+    this.sample = sample;
     this.sourceSettings = Map.copyOf(sourceSettings);
     this.settings = settings;
     this.terminal = terminal;
@@ -67,7 +72,7 @@ final class QuickstartPipeline implements AutoCloseable {
   }
 
   FleetOperator fleetOperator() {
-    return new FleetOperator(settings, terminal);
+    return new FleetOperator(settings, sample, terminal);
   }
 
   void start() throws InterruptedException {
@@ -186,29 +191,32 @@ final class QuickstartPipeline implements AutoCloseable {
 
   private void startConnectors() throws InterruptedException {
     Path files = settings.home().resolve("config/connect");
-    connectApi.put(
-        files.resolve("airports-sink.json"), Map.of("defradb.url", settings.entry().url()));
+    for (String sink : sample.sinks()) {
+      connectApi.put(files.resolve(sink + ".json"), Map.of("defradb.url", settings.entry().url()));
+    }
     Map<String, String> source = new HashMap<>(sourceSettings);
     source.put(
         "defradb.url", String.join(",", settings.hubNodes().stream().map(LocalNode::url).toList()));
-    connectApi.put(files.resolve("airports-source.json"), source);
+    connectApi.put(files.resolve(sample.source() + ".json"), source);
     awaitConnectors();
   }
 
   private void awaitConnectors() throws InterruptedException {
     long began = System.nanoTime();
     long end = began + CONNECTOR_WAIT.toNanos();
-    while (!connectApi.isRunning(Names.SINK) || !connectApi.isRunning(Names.SOURCE)) {
-      if (System.nanoTime() > end) {
-        throw new QuickstartException(
-            "The connectors are not running after "
-                + CONNECTOR_WAIT.toSeconds()
-                + " s: see connect.log in "
-                + settings.folder());
+    for (String connector : sample.connectors()) {
+      while (!connectApi.isRunning(connector)) {
+        if (System.nanoTime() > end) {
+          throw new QuickstartException(
+              "The connectors are not running after "
+                  + CONNECTOR_WAIT.toSeconds()
+                  + " s: see connect.log in "
+                  + settings.folder());
+        }
+        Thread.sleep(100);
       }
-      Thread.sleep(100);
     }
-    reportStarted("both connectors", Names.SINK + ", " + Names.SOURCE, began);
+    reportStarted("connectors", String.join(", ", sample.connectors()), began);
   }
 
   private void reportStarted(String server, String address, long began) {

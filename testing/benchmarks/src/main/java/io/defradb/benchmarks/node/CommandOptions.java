@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Parses the {@code --name value} options of a benchmark's command line, with default values. */
-final class CommandOptions {
+public final class CommandOptions {
   /** The command of a node built in this checkout, see {@link NodeCommand}. */
   static final String BUILT_NODE =
       "bin/defradb start --rootdir {rootdir} --url 127.0.0.1:{port}"
@@ -23,7 +23,7 @@ final class CommandOptions {
    * @param defaults the values of all known options
    * @throws IllegalArgumentException if an option is unknown or has no value
    */
-  static CommandOptions parse(String[] arguments, Map<String, String> defaults) {
+  public static CommandOptions parse(String[] arguments, Map<String, String> defaults) {
     Map<String, String> values = new HashMap<>(defaults);
     for (int i = 0; i < arguments.length; i += 2) {
       if (!values.containsKey(arguments[i]) || i + 1 == arguments.length) {
@@ -34,11 +34,11 @@ final class CommandOptions {
     return new CommandOptions(values);
   }
 
-  String text(String name) {
+  public String text(String name) {
     return Objects.requireNonNull(values.get(name));
   }
 
-  int integer(String name) {
+  public int integer(String name) {
     return Integer.parseInt(text(name));
   }
 

@@ -3,6 +3,7 @@ package io.defradb.system.bridge;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.nimbusds.jose.JOSEException;
@@ -25,11 +26,15 @@ import io.defradb.connect.source.DefraSourceConnector;
 import io.defradb.crypto.KeyType;
 import io.defradb.identity.Identity;
 import io.defradb.quickstart.server.LocalNode;
+import io.defradb.quickstart.server.ManagedProcess;
+import io.defradb.quickstart.server.Servers;
+import io.defradb.testing.FreePorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,11 +51,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Both connectors log in to a node that requires a login, in a real worker. */
+/** Both connectors log in to a node or to a proxy that requires a login, in a real worker. */
 @Tag("slow")
 class ConnectorLoginsSystemTest {
   private static final String OWNER =
       Identity.generate(KeyType.SECP256K1, new SplittableRandom(7)).privateKey().raw().toHex();
+
+  private static final String SQUID = "/usr/sbin/squid";
 
   @TempDir Path folder;
   private HttpServer provider;
@@ -224,6 +231,84 @@ class ConnectorLoginsSystemTest {
     }
   }
 
+  @Test
+  @Proves(of = DefraSinkConnector.class, value = "defradb.proxy")
+  @Proves(of = DefraSourceConnector.class, value = "defradb.proxy")
+  void givenANameThatOnlyTheProxyResolves_whenTheConnectorsHaveItsPassword_thenRecordsPass()
+      throws Exception {
+    assumeThat(Path.of(SQUID)).as("Squid").isExecutable();
+    TestCluster cluster = TestCluster.open();
+    String server = selfSigned("node");
+    String trusted = folder.resolve("node.crt").toString();
+    LocalNode place = OwnNode.place();
+    String url = "https://127.0.0.1:" + place.port();
+    Map<NodeSetting, String> access = Map.of(NodeSetting.URL, url, NodeSetting.TRUSTED, trusted);
+    DefraClient client =
+        NodeConnectionConfig.of(it -> access.getOrDefault(it, it.initial()))
+            .client(Clock.systemUTC());
+    int proxyPort = FreePorts.next();
+    String collection = TestCluster.fresh("Proxied");
+    Map<String, String> settings =
+        new HashMap<>(
+            Map.of(
+                "defradb.url", "https://hub.test:" + place.port(), "defradb.tls.ca.file", trusted));
+    try (OwnNode node =
+            OwnNode.start(
+                cluster, place, url, client, "--pubkeypath", server, "--privkeypath", server);
+        ManagedProcess squid = squid(proxyPort, place.port());
+        Topic records = Topic.create(cluster, TestCluster.fresh("proxied"), 1)) {
+      squid.start(Duration.ofMinutes(1), () -> Servers.isListening(proxyPort));
+      node.client.addSchema("type " + collection + " { id: String }");
+      settings.put("defradb.proxy", "http://ann:wrong@127.0.0.1:" + proxyPort);
+      assertThatThrownBy(() -> cluster.addSource(collection, settings))
+          .hasMessageContaining("rejects the user or the password");
+
+      settings.put("defradb.proxy", "http://ann:s3cret@127.0.0.1:" + proxyPort);
+      String source = cluster.addSource(collection, settings);
+      String sink = cluster.addSink(records.name(), collection, settings);
+      records.write("{\"id\":\"first\"}", "{}");
+      records.flush();
+
+      try (Topic events = new Topic(cluster, source + "." + collection)) {
+        assertThat(events.read(1, Duration.ofMinutes(3)).get(0).value().at("/after/id").asText())
+            .isEqualTo("first");
+      }
+      cluster.connect.call("DELETE", "/connectors/" + source, "");
+      cluster.connect.call("DELETE", "/connectors/" + sink, "");
+    }
+  }
+
+  /** Prepares a proxy to one port, for the user ann with the password s3cret. */
+  private ManagedProcess squid(int port, int nodePort) throws IOException {
+    Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+    Files.writeString(folder.resolve("hosts"), "127.0.0.1 hub.test\n");
+    Files.writeString(folder.resolve("passwords"), "ann:$apr1$abcdefgh$M2T3erDstkD7SsE2QQnfH0\n");
+    String settings =
+        """
+        http_port 127.0.0.1:%1$d
+        hosts_file %2$s/hosts
+        dns_nameservers 127.0.0.1
+        visible_hostname squid.test
+        pid_filename none
+        access_log none
+        cache_log /dev/null
+        pinger_enable off
+        shutdown_lifetime 0 seconds
+        auth_param basic program /usr/lib/squid/basic_ncsa_auth %2$s/passwords
+        acl users proxy_auth REQUIRED
+        acl hub port %3$d
+        http_access allow users hub
+        http_access deny all
+        """
+            .formatted(port, folder, nodePort);
+    Path file = Files.writeString(folder.resolve("squid.conf"), settings);
+    return new ManagedProcess(
+        "squid",
+        folder,
+        List.of(SQUID, "-N", "-n", "test" + port, "-f", file.toString()),
+        Map.of());
+  }
+
   private static JsonNode call(OwnNode node, String method, String path, String body)
       throws InterruptedException {
     return node.client.call(method, path, body.replace('\'', '"').getBytes(UTF_8));
@@ -237,7 +322,7 @@ class ConnectorLoginsSystemTest {
     String command =
         "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN="
             + name
-            + " -addext subjectAltName=IP:127.0.0.1 -keyout key -out crt";
+            + " -addext subjectAltName=IP:127.0.0.1,DNS:hub.test -keyout key -out crt";
     Process openssl =
         new ProcessBuilder(command.split(" "))
             .directory(folder.toFile())

@@ -14,7 +14,7 @@ import java.util.List;
  * @param edges number of nodes that replicate to the hub, 0 = a single node without peers
  * @param nodePort port of the first node; each following node has the next one
  * @param p2pPort port of the first node; each following node has the next one
- * @param isFleet whether the nodes form a fleet, which has two hubs
+ * @param fleetHubs number of hubs of the fleet, 1 or 2; 0 = the nodes form no fleet
  */
 public record ServerSettings(
     Path home,
@@ -24,7 +24,7 @@ public record ServerSettings(
     int kafkaPort,
     int connectPort,
     int p2pPort,
-    boolean isFleet) {
+    int fleetHubs) {
 
   /** Creates the settings of nodes outside a fleet. */
   public ServerSettings(
@@ -35,12 +35,16 @@ public record ServerSettings(
       int kafkaPort,
       int connectPort,
       int p2pPort) {
-    this(home, folder, edges, nodePort, kafkaPort, connectPort, p2pPort, false);
+    this(home, folder, edges, nodePort, kafkaPort, connectPort, p2pPort, 0);
   }
 
   /** Creates the settings of a single node. */
   public ServerSettings(Path home, Path folder, int nodePort, int kafkaPort, int connectPort) {
     this(home, folder, 0, nodePort, kafkaPort, connectPort, 0);
+  }
+
+  public boolean isFleet() {
+    return fleetHubs > 0;
   }
 
   public boolean hasPeers() {
@@ -57,7 +61,7 @@ public record ServerSettings(
       String name = edges == 1 ? "edge" : "edge-" + (edge + 1);
       nodes.add(new LocalNode(name, nodePort + edge, p2pPort + edge));
     }
-    for (String hub : isFleet ? List.of("hub", "hub-b") : List.of("hub")) {
+    for (String hub : fleetHubs > 1 ? List.of("hub", "hub-b") : List.of("hub")) {
       nodes.add(new LocalNode(hub, nodePort + nodes.size(), p2pPort + nodes.size()));
     }
     return nodes;

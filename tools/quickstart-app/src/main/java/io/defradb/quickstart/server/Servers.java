@@ -75,21 +75,23 @@ public final class Servers {
     if (ports.size() < count) {
       throw new QuickstartException("Two servers cannot share a port: choose other ports.");
     }
-    ports.forEach(
-        (port, user) -> {
-          try (var probe = new ServerSocket()) {
-            probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-          } catch (IOException e) {
-            throw new QuickstartException(
-                "Port "
-                    + port
-                    + " for "
-                    + user
-                    + " is in use: stop the program that uses it, or choose another one.",
-                e);
-          }
-        });
+    ports.forEach(Servers::requireFree);
+  }
+
+  /** Throws if a port is in use. {@code user} names its server and its flag. */
+  public static void requireFree(int port, String user) {
+    try (var probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+    } catch (IOException e) {
+      throw new QuickstartException(
+          "Port "
+              + port
+              + " for "
+              + user
+              + " is in use: stop the program that uses it, or choose another one.",
+          e);
+    }
   }
 
   /** Creates the first node. {@code options} are further flags of {@code defradb start}. */
@@ -175,6 +177,7 @@ public final class Servers {
   public ManagedProcess worker(Path... plugins) {
     // A larger young generation, because records stay in use until their batch is committed.
     List<String> command = server("-Xmx448m", "-Xmn200m");
+    command.add("-Djdk.http.auth.tunneling.disabledSchemes="); // for the password of defradb.proxy
     command.addAll(
         List.of(
             "org.apache.kafka.connect.cli.ConnectDistributed", workerSettings(plugins).toString()));
@@ -247,7 +250,8 @@ public final class Servers {
     return file;
   }
 
-  private static boolean isListening(int port) {
+  /** Returns whether a port of the loopback interface accepts connections. */
+  public static boolean isListening(int port) {
     try (var socket = new Socket()) {
       socket.connect(
           new InetSocketAddress(InetAddress.getLoopbackAddress(), port), CONNECT_MILLIS_MAX);

@@ -1,0 +1,22 @@
+# The fleet of ./quickstart mqtt. All keys: docs/fleet-file.md and docs/mqtt.md.
+name: plant
+hubs:
+  - name: hub
+    addresses: [/dns4/hub/tcp/9171]
+schema: |
+  type Reading @key(fields: ["sensor", "at"]) {
+    sensor: String
+    at: DateTime
+    watts: Int
+  }
+flows:
+  - collection: Reading
+    direction: up
+mqtt:
+  broker: mqtt://localhost:1883
+  version: 5
+  topics:
+    - topic: tele/+sensor/SENSOR
+      collection: Reading
+      fields: {at: Time, watts: ENERGY.Power}
+      timeZone: UTC
