@@ -9,6 +9,11 @@
   <packaging>pom</packaging>
   <name>DefraDB versions</name>
   <description>One version for all DefraDB libraries of a project.</description>
+  <licenses>
+    <license>
+      <name>Apache-2.0</name>
+    </license>
+  </licenses>
 
   <dependencyManagement>
     <dependencies>
