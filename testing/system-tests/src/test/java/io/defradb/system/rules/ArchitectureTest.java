@@ -31,7 +31,8 @@ class ArchitectureTest {
           "node",
           "http",
           "backup",
-          "sourcehub", "mqtt",
+          "sourcehub",
+          "mqtt",
           "fleet",
           "replication",
           "schedule",
@@ -104,7 +105,9 @@ class ArchitectureTest {
                     JavaClass.Predicates.resideOutsideOfPackages(
                         "io.defradb.libp2p..",
                         "io.defradb.error..",
-                        "io.defradb.logging..", "io.defradb.proxy..", "io.defradb.multiformats..",
+                        "io.defradb.logging..",
+                        "io.defradb.proxy..",
+                        "io.defradb.multiformats..",
                         "io.defradb.crypto..")))
         .check(classes);
   }
@@ -207,7 +210,8 @@ class ArchitectureTest {
         "io.defradb.libp2p.transport.tcp..",
         "io.defradb.libp2p.transport.udp..",
         "io.defradb.libp2p.transport.websocket..",
-        "io.defradb.mqtt.wire", "io.defradb.replication.protocol.rpc..");
+        "io.defradb.mqtt.wire",
+        "io.defradb.replication.protocol.rpc..");
     onlyIn("org.springframework..", "io.defradb.spring..");
     onlyIn("de.siegmar..", "io.defradb.cli.rows");
     onlyIn("com.dylibso..", "io.defradb.lens..");
