@@ -133,6 +133,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenAFilteredSource_whenARestoredHubGetsACreationWithItsMoveOut_thenTheRowIsDeleted() {
+    Simulation.Result result =
+        Simulation.run(
+            870587,
+            Catalog.parse(
+                "source,writes,keys,used_documents,filters,moves,stray_writes,joins,evictions,erasures,kills,partitions,slow_links,full_disks,restores,revocations,lake,source_filter,task_kills,offset_changes,truncations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenTwoRequestsForAnEvictedDocument_whenOneGivesUp_thenTheOtherNamesTheTrueCause() {
     Simulation.Result result =
         Simulation.run(

@@ -6,6 +6,7 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
 import io.defradb.multiformats.Bytes;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -155,6 +156,7 @@ public final class FeedReader {
       requireCurrent(log);
       FeedFloors.require(transaction, query.collections(), lastSeq, feedId);
       newestSeq = Math.min(end, log.newestSeq());
+      boolean foldsMerges = foldsMerges(transaction);
       try (LogReader.Entries entries = log.after(readSeq);
           EntryImages images = new EntryImages(log)) {
         for (int lookedAt = 0; lookedAt < LOOKED_AT_MAX && !sink.isFull(); lookedAt++) {
@@ -175,7 +177,7 @@ public final class FeedReader {
             if (seen >= limit && isFirst) {
               return Stop.LIMIT;
             }
-            take(entry);
+            take(entry, foldsMerges);
           }
           if (waiting.isEmpty() && fold.size() == 0) {
             lastSeq = readSeq;
@@ -187,11 +189,20 @@ public final class FeedReader {
     }
   }
 
-  private void take(LogEntry entry) {
+  /**
+   * Returns false for a copy with a filter on a restored node. The copy may have a state that the
+   * node has lost. If a peer returns that state together with a later move out of the filter, the
+   * combined entry would be outside the filter, and no delete would reach the copy.
+   */
+  private boolean foldsMerges(Transaction transaction) {
+    return !hasTransitions || tests.isEmpty() || FeedOrigins.read(transaction.local()).isEmpty();
+  }
+
+  private void take(LogEntry entry, boolean foldsMerges) {
     readSeq = entry.seq();
     readTime = entry.time();
     boolean isSeen = query.matches(entry);
-    if (!query.isFolded()) {
+    if (!query.isFolded() || (!foldsMerges && entry.origin() instanceof Origin.Remote)) {
       if (isSeen) {
         waiting.add(FoldedEntry.of(entry));
       }
