@@ -364,7 +364,10 @@ class EvictionTest extends RetentionNodes {
             new RetentionPolicy(null, "", 1_000_000, 0, null, List.of(), 0, "lake", options));
     run(1);
 
-    assertThat(hub.retention().status(READING).orElseThrow().problems()).isEmpty();
+    assertThat(hub.retention().status(READING).orElseThrow().problems())
+        .singleElement()
+        .asString()
+        .contains("have expired");
   }
 
   @Test
