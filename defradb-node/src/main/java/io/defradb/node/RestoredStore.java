@@ -55,6 +55,11 @@ import org.jspecify.annotations.Nullable;
  * the start of a node. For one thread.
  */
 public final class RestoredStore implements AutoCloseable {
+
+  // The keys of docs/formats/mqtt.md. The module that owns them is optional.
+  private static final byte[] MQTT_CLIENT_ID = {'c'};
+  private static final byte[] MQTT_SESSION = {'s'};
+  private static final byte[] MQTT_ADOPTED = {'a'};
   private final BackupManifest manifest;
   private final StoppedDatabase stopped;
   private final InstantSource clock = InstantSource.system();
@@ -129,6 +134,9 @@ public final class RestoredStore implements AutoCloseable {
           FeedOrigins.add(transaction.local(), manifest.feedId(), manifest.seq());
           noteGap(transaction, manifest.time());
           new PeerRecords(transaction.local()).setRestored(true);
+          if (transaction.local().get(LocalState.Space.MQTT, MQTT_SESSION) != null) {
+            transaction.local().put(LocalState.Space.MQTT, MQTT_ADOPTED, new byte[0]);
+          }
         });
     stopped.store().write(FeedState.renewal(manifest.store()), KeyValueStore.Durability.SYNC);
   }
@@ -138,8 +146,8 @@ public final class RestoredStore implements AutoCloseable {
     ConflictRetry.OWN.commit(
         database(),
         transaction -> {
-          transaction.local().delete(LocalState.Space.MQTT, new byte[] {'c'});
-          transaction.local().delete(LocalState.Space.MQTT, new byte[] {'s'});
+          transaction.local().delete(LocalState.Space.MQTT, MQTT_CLIENT_ID);
+          transaction.local().delete(LocalState.Space.MQTT, MQTT_SESSION);
         });
   }
 

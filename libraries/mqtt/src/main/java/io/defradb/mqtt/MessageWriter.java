@@ -28,6 +28,7 @@ final class MessageWriter {
   private static final int KEPT_AT_ONCE = 50;
 
   final UnseenPaths paths = new UnseenPaths();
+  final RecentReleases releases = new RecentReleases();
 
   private final Database database;
   private final Principal owner;
@@ -72,7 +73,10 @@ final class MessageWriter {
     try (var ingest = new IngestTransaction(database, SOURCE, owner)) {
       var attempt =
           new WriteAttempt(
-              ingest, new MessageMapper(source, ingest.transaction().catalog(), owner), paths);
+              ingest,
+              new MessageMapper(source, ingest.transaction().catalog(), owner),
+              paths,
+              releases);
       for (String misfit = null; done < writes.size() && misfit == null; done++) {
         misfit = misfits.get(writes.get(done));
         Optional.ofNullable(attempt.apply(writes.get(done), misfit)).ifPresent(results::add);

@@ -139,6 +139,8 @@ public final class MqttSubscriber implements MqttIntake {
     if (isWanted(source)) {
       try (BrokerConnection connection = newConnection()) {
         pump(connection, source, clientId).run();
+      } finally {
+        writer.releases.noteBreak();
       }
     }
   }

@@ -51,6 +51,9 @@ final class Subscriptions {
       state.filters().putAll(last.filters());
     } else {
       session.forgetMessages();
+      if (hasSession) {
+        session.adopt();
+      }
       isLost = last != null && !last.filters().isEmpty();
       if (isLost) {
         new AccountStore(transaction).add(Reason.MQTT_SESSION_LOST, "", 1, List.of());

@@ -24,7 +24,7 @@ final class WriteAttempt {
   private final IngestTransaction ingest;
   private final UnseenPaths paths;
   private final MessageMapper mapper;
-  private final StoredSession session;
+  private final Deliveries deliveries;
   private final RejectedMessages rejected;
 
   /** A message has failed after it may have changed the transaction, which must be discarded. */
@@ -36,11 +36,12 @@ final class WriteAttempt {
     }
   }
 
-  WriteAttempt(IngestTransaction ingest, MessageMapper mapper, UnseenPaths paths) {
+  WriteAttempt(
+      IngestTransaction ingest, MessageMapper mapper, UnseenPaths paths, RecentReleases releases) {
     this.paths = paths;
     this.ingest = ingest;
     this.mapper = mapper;
-    this.session = new StoredSession(ingest.transaction().local());
+    this.deliveries = new Deliveries(ingest.transaction().local(), releases);
     this.rejected = new RejectedMessages(ingest.transaction());
   }
 
@@ -63,23 +64,24 @@ final class WriteAttempt {
       }
       return result.count;
     }
-    session.release(((Write.Released) write).id());
+    deliveries.release(((Write.Released) write).id());
     return null;
   }
 
   private Count receive(Packet.Publish packet, Message message, @Nullable String misfit) {
-    StoredSession.Delivery delivery =
-        packet.qos() == 2 ? session.hold(packet) : StoredSession.Delivery.NEW;
-    if (delivery == StoredSession.Delivery.STORED) {
+    TopicMapping mapping = mapper.find(message.topic());
+    boolean isJudged =
+        packet.qos() == 2 || (packet.qos() == 1 && mapping != null && mapping.rule().isUpdating());
+    Deliveries.Verdict delivery = isJudged ? deliveries.take(packet) : Deliveries.Verdict.NEW;
+    if (delivery == Deliveries.Verdict.STORED) {
       return Count.REPEATED;
     }
     Occasion occasion =
         packet.isRetained()
             ? Occasion.RETAINED
-            : delivery == StoredSession.Delivery.NEW ? Occasion.NEW : Occasion.DOUBTFUL;
+            : delivery == Deliveries.Verdict.NEW ? Occasion.NEW : Occasion.DOUBTFUL;
     Result result = store(message, packet.size(), occasion, misfit);
     if (result.count == Count.REJECTED) {
-      TopicMapping mapping = mapper.find(message.topic());
       rejected.add(
           message,
           packet.size(),
@@ -116,8 +118,7 @@ final class WriteAttempt {
               ? "only the beginning of the payload was kept"
               : "the message is larger than " + BrokerConnection.MESSAGE_BYTES_MAX + " bytes");
     }
-    boolean isUpdating =
-        mapping.rule().isUpdating() && occasion != Occasion.RETRY && occasion != Occasion.RETAINED;
+    boolean isUpdating = mapping.rule().isUpdating() && occasion == Occasion.NEW;
     TopicMapping.Write write;
     try {
       write = mapping.write(message, isUpdating);

@@ -341,6 +341,19 @@ class MqttSubscriberTest {
   }
 
   @Test
+  void givenAPropertyNamedLikeTheGeneratedField_thenEqualEventsAreKeptAsRejected()
+      throws Exception {
+    configure(broker.url(), "5", "  - {topic: door, collection: Sample}");
+    start();
+    awaitProblem("");
+
+    broker.publish("door", 2, Collections.nCopies(3, "{\"id\":\"door1\",\"value\":1}"));
+
+    awaitCount(Count.REJECTED, 3);
+    assertThat(subscriber.rejections(0, 1).get(0).reason()).contains("generated field");
+  }
+
+  @Test
   void givenAPathThatNoMessageHas_thenTheStatusWarnsUntilAMessageHasIt() throws Exception {
     configure(
         broker.url(),

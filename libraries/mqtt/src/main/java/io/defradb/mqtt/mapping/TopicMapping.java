@@ -150,6 +150,15 @@ public final class TopicMapping {
             ErrorCode.INVALID_VALUE,
             "the payload is not a JSON object: name its field with `value` in the rule");
       }
+      for (String name : generated) {
+        if (properties.containsKey(name) && !rule.isUpdating()) {
+          throw new DefraException(
+              ErrorCode.INVALID_VALUE,
+              "a property has the name of the generated field: list the properties with `fields`, and include that property only if it identifies the reading",
+              "Property",
+              name);
+        }
+      }
       properties.forEach(
           (name, input) ->
               values.put((String) name, convert.ofJson((String) name, kind((String) name), input)));

@@ -1,0 +1,123 @@
+package io.defradb.mqtt;
+
+import io.defradb.db.LocalState;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.mqtt.wire.Packet;
+import io.defradb.multiformats.Sha256;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Recognizes the messages that a broker delivers again, by the last message of each packet ID, as
+ * part of a transaction. The protocol covers only an ID that is not released yet. But Mosquitto
+ * also sends released messages again after its restart, and repeats saved messages and IDs after a
+ * crash. The format is in {@code docs/formats/mqtt.md}.
+ */
+record Deliveries(LocalState local, RecentReleases releases) {
+
+  static final byte HELD = 'u';
+  static final byte[] SEQUENCE = {'l'};
+  static final byte[] ADOPTED = {'a'};
+
+  private static final int DIGEST_BYTES = 8;
+  private static final int IDS = 65_535;
+
+  /** The rising IDs after which a broker that has repeated an ID counts as sequential again. */
+  private static final int RISING_MIN = 2_048;
+
+  /** What is known of a message. */
+  enum Verdict {
+    NEW,
+    STORED,
+    /** It may be stored already, or be a new message that equals an earlier message. */
+    DOUBTFUL
+  }
+
+  /**
+   * How the broker chooses packet IDs.
+   *
+   * @param lastId of the last new message
+   * @param awaited the rising IDs that must follow before the broker counts as sequential
+   * @param doubtfulId of the last doubtful message since then; 0 = none
+   */
+  private record Sequence(int lastId, int awaited, int doubtfulId) {}
+
+  /** Judges a message with QoS 1 or 2, and notes it as stored. */
+  Verdict take(Packet.Publish message) {
+    byte[] digest = digest(message);
+    byte[] known = local.get(Space.MQTT, key(message.id()));
+    boolean isEqual =
+        known != null && Arrays.equals(known, 0, DIGEST_BYTES, digest, 0, DIGEST_BYTES);
+    boolean isResent = message.isResent() && message.qos() == 2;
+    if (isResent && isEqual && Objects.requireNonNull(known).length == DIGEST_BYTES) {
+      return Verdict.STORED;
+    }
+    local.put(Space.MQTT, key(message.id()), message.qos() == 2 ? digest : released(digest));
+    Sequence sequence = sequence();
+    boolean isBehind = sequence.lastId > 0 && isBehind(message.id(), sequence.lastId);
+    if (message.isResent() && message.qos() == 1) {
+      return Verdict.NEW; // all later messages follow again, too
+    }
+    if (isResent && isEqual && isBehind) {
+      return sequence.awaited == 0 && releases.mayBeUnconfirmed(message.id())
+          ? Verdict.STORED
+          : Verdict.DOUBTFUL;
+    }
+    boolean hasGoneBack =
+        sequence.awaited == 0
+            && (sequence.doubtfulId == 0 || !isBehind(message.id(), sequence.doubtfulId));
+    if (isEqual && isBehind && hasGoneBack) {
+      put(new Sequence(sequence.lastId, 0, message.id()));
+      return Verdict.DOUBTFUL;
+    }
+    put(new Sequence(message.id(), isBehind ? RISING_MIN : Math.max(0, sequence.awaited - 1), 0));
+    if (local.get(Space.MQTT, ADOPTED) == null) {
+      return Verdict.NEW;
+    }
+    if (!isResent) {
+      local.delete(Space.MQTT, ADOPTED);
+    }
+    return isResent ? Verdict.DOUBTFUL : Verdict.NEW;
+  }
+
+  void release(int id) {
+    byte[] known = local.get(Space.MQTT, key(id));
+    if (known != null) {
+      local.put(Space.MQTT, key(id), released(known));
+    }
+    releases.note(id);
+  }
+
+  private static boolean isBehind(int id, int lastId) {
+    return Math.floorMod(lastId - id, IDS) < IDS / 2;
+  }
+
+  private Sequence sequence() {
+    return Optional.ofNullable(local.get(Space.MQTT, SEQUENCE))
+        .map(ByteSource::new)
+        .map(in -> new Sequence(in.small(), in.small(), in.small()))
+        .orElse(new Sequence(0, 2, 0));
+  }
+
+  private void put(Sequence sequence) {
+    var out = new ByteSink().varint(sequence.lastId).varint(sequence.awaited);
+    local.put(Space.MQTT, SEQUENCE, out.varint(sequence.doubtfulId).toBytes());
+  }
+
+  private static byte[] released(byte[] digest) {
+    return Arrays.copyOf(digest, DIGEST_BYTES + 1);
+  }
+
+  private static byte[] key(int id) {
+    return new byte[] {HELD, (byte) (id >> Byte.SIZE), (byte) id};
+  }
+
+  private static byte[] digest(Packet.Publish message) {
+    return Arrays.copyOf(
+        Sha256.hash(new ByteSink().text(message.topic()).prefixed(message.payload()).toBytes()),
+        DIGEST_BYTES);
+  }
+}
