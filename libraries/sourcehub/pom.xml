@@ -161,7 +161,7 @@
 
   <profiles>
     <profile>
-      <id>linux-arm64</id>
+      <id>protoc-linux-arm64</id>
       <activation>
         <os>
           <name>linux</name>
@@ -173,7 +173,7 @@
       </properties>
     </profile>
     <profile>
-      <id>macos-x64</id>
+      <id>protoc-macos-x64</id>
       <activation>
         <os>
           <family>mac</family>
@@ -185,7 +185,7 @@
       </properties>
     </profile>
     <profile>
-      <id>macos-arm64</id>
+      <id>protoc-macos-arm64</id>
       <activation>
         <os>
           <family>mac</family>
@@ -197,7 +197,7 @@
       </properties>
     </profile>
     <profile>
-      <id>windows</id>
+      <id>protoc-windows</id>
       <activation>
         <os>
           <family>windows</family>
