@@ -108,7 +108,7 @@ public final class TruncatedHistories {
    */
   public Optional<RetentionPeers.Hold> hold(Transaction transaction, CollectionVersion collection) {
     if (!hasExpiredKeys(transaction, collection)
-        || (connectedPeers().isEmpty() && hasReplicators())) {
+        || (connectedPeers().isEmpty() && !hasOnlyKeepers(transaction))) {
       return Optional.empty();
     }
     task.request();
@@ -124,8 +124,15 @@ public final class TruncatedHistories {
         && new RetentionRecords(transaction, collection).hasLastingExpired();
   }
 
-  private boolean hasReplicators() {
-    return !commitReturn.replicators().peers().isEmpty();
+  /** Returns whether keys go to keepers, although this node has no replicator that it could ask. */
+  private boolean hasOnlyKeepers(Transaction transaction) {
+    return PushProgress.peers(transaction).isEmpty()
+        && truncated(transaction).stream().anyMatch(it -> forgetsToKeepers(transaction, it));
+  }
+
+  private static boolean forgetsToKeepers(Transaction transaction, CollectionVersion collection) {
+    return hasExpiredKeys(transaction, collection)
+        && !new RetentionRecords(transaction, collection).keepers().isEmpty();
   }
 
   private List<PeerId> connectedPeers() {
@@ -200,7 +207,7 @@ public final class TruncatedHistories {
   /** Fetches the earlier commits of the stored documents that the next part of the log creates. */
   private CompletionStage<Outcome> examineCreations() {
     List<PeerId> peers = connectedPeers();
-    if ((peers.isEmpty() && hasReplicators())
+    if ((peers.isEmpty() && !database.read(this::hasOnlyKeepers))
         || peers.stream().anyMatch(it -> host.peers().protocols(it).isEmpty())) {
       return Outcome.DONE.now();
     }
@@ -237,11 +244,8 @@ public final class TruncatedHistories {
 
   /** Reports the keys of a collection that has a keeper, which no replicator reaches. */
   private void warnIfUnpushed(CollectionVersion collection, List<DocId> docIds) {
-    if (commitReturn.replicators().peers().stream().noneMatch(peer -> isPushed(peer, collection))
-        && database.read(
-            it ->
-                hasExpiredKeys(it, collection)
-                    && !new RetentionRecords(it, collection).keepers().isEmpty())) {
+    if (database.read(PushProgress::peers).stream().noneMatch(peer -> isPushed(peer, collection))
+        && database.read(it -> forgetsToKeepers(it, collection))) {
       docIds.forEach(docId -> warnings.noReplicator(collection, docId));
     }
   }
