@@ -19,10 +19,10 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -37,7 +37,7 @@ final class SettingsCopy {
   /** The first names of all settings, and YAML's key for merging. */
   private static final Pattern SECTION =
       Pattern.compile(
-          "(?i)(acp|api|datastore|development|keyring|lens|log|net|replicator|secretfile|telemetry|tls|<<)(\\..*)?");
+          "(?i)(acp|api|datastore|development|keyring|lens|log|mqtt|net|replicator|secretfile|telemetry|tls|<<)(\\..*)?");
 
   private static final Pattern SECRET =
       Pattern.compile("(?i).*(secret(?!file)|passphrase|password).*");
@@ -46,7 +46,7 @@ final class SettingsCopy {
 
   /**
    * Returns {@code config.yaml} without comments, secrets and sections that have no settings,
-   * because these can hold the values of aliases. The effective settings for access and audit
+   * because these can hold the values of aliases. The effective settings for access, audit and MQTT
    * follow, because they can come from flags, variables or a program.
    */
   static String of(NodeConfig config) {
@@ -91,7 +91,7 @@ final class SettingsCopy {
     values.put("api.token-audiences", api.tokenAudiences());
     values.put("api.allowed-hosts", api.allowedHosts());
     values.put("api.allowed-origins", api.allowedOrigins());
-    values.put("api.backup-dir", Objects.<Object>requireNonNullElse(api.backupFolder(), ""));
+    values.put("api.backup-dir", orEmpty(api.backupFolder()));
     values.put("api.consoledisabled", !api.hasConsole());
     values.put("acp.document.type", config.acp().documentType());
     values.put("acp.node.scope", word(config.acp().scope()));
@@ -100,9 +100,12 @@ final class SettingsCopy {
       values.put("net.p2paddresses", config.net().addresses());
       values.put("net.peers", config.net().peers());
       values.put("net.relays", config.net().reach().relays());
+      values.put("net.onapi", config.net().reach().isOnApi());
+      values.put("net.cafile", orEmpty(config.net().reach().authorities()));
       values.put("net.subnet", config.net().topics().subnet());
       values.put("net.kms", config.net().hasKeyExchange() ? "pubsub" : "none");
     }
+    addMqtt(values, config.mqtt());
     if (config.store().durability() == NodeConfig.Durability.SYNC) {
       values.put("datastore.durability", "sync");
     }
@@ -121,13 +124,23 @@ final class SettingsCopy {
     return values;
   }
 
+  private static void addMqtt(Map<String, Object> values, NodeConfig.Mqtt mqtt) {
+    values.put("mqtt.file", orEmpty(mqtt.file()));
+    values.put("mqtt.username", mqtt.username());
+    values.put("mqtt.cafile", orEmpty(mqtt.authorities()));
+    values.put("mqtt.certfile", orEmpty(mqtt.certificate()));
+  }
+
+  private static Object orEmpty(@Nullable Path path) {
+    return path == null ? "" : path;
+  }
+
   private static void addLogins(Map<String, Object> values, LoginSettings logins) {
     Duration lifetime = logins.tokenLifetimeMax();
     values.put("api.require-auth", logins.isRequired());
     values.put(
         "api.token-lifetime", lifetime.isZero() ? "0" : Math.max(1, lifetime.toSeconds()) + "s");
-    values.put(
-        "api.tls-client-ca", Objects.<Object>requireNonNullElse(logins.clientAuthorities(), ""));
+    values.put("api.tls-client-ca", orEmpty(logins.clientAuthorities()));
     values.put("api.trusted-proxies", logins.trustedProxies());
     OidcSettings oidc = logins.oidc();
     values.put("api.oidc.issuer", oidc == null ? "" : oidc.issuer());
@@ -135,7 +148,7 @@ final class SettingsCopy {
     if (oidc != null) {
       values.put("api.oidc.user-claim", oidc.userClaim());
       values.put("api.oidc.roles-claim", oidc.rolesClaim());
-      values.put("api.oidc.ca-file", Objects.<Object>requireNonNullElse(oidc.trusted(), ""));
+      values.put("api.oidc.ca-file", orEmpty(oidc.trusted()));
     }
   }
 
@@ -150,7 +163,7 @@ final class SettingsCopy {
       values.put("api.acme.accept-terms", true);
       values.put("api.acme.email", acme.email());
       values.put("api.acme.directory", acme.directory().toString());
-      values.put("api.acme.ca-file", Objects.<Object>requireNonNullElse(acme.trusted(), ""));
+      values.put("api.acme.ca-file", orEmpty(acme.trusted()));
     }
   }
 
