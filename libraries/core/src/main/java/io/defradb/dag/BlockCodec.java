@@ -21,31 +21,10 @@ import org.jspecify.annotations.Nullable;
  * because its CID would be that of another block.
  */
 public final class BlockCodec {
-  private static final int BLOCK_BYTES = 320;
   private static final byte MAP_OF_ONE = (byte) 0xa1;
 
   /** Maximum size of a key in a block and the link after it. */
   private static final int LINK_BYTES = 64;
-
-  // The keys of all blocks, encoded once; they make up a third of a field block.
-  private static final byte[] DELTA = word("delta");
-  private static final byte[] HEADS = word("heads");
-  private static final byte[] LINKS = word("links");
-  private static final byte[] LINK = word("link");
-  private static final byte[] NAME = word("name");
-  private static final byte[] SIGNATURE = word("signature");
-  private static final byte[] ENCRYPTION = word("encryption");
-  private static final byte[] LWW = word("lww");
-  private static final byte[] DATA = word("data");
-  private static final byte[] DOC_ID = word("docID");
-  private static final byte[] PRIORITY = word("priority");
-  private static final byte[] FIELD_NAME = word("fieldName");
-  private static final byte[] COUNTER = word("counter");
-  private static final byte[] NONCE = word("nonce");
-  private static final byte[] COMPOSITE = word("composite");
-  private static final byte[] STATUS = word("status");
-  private static final byte[] COLLECTION = word("collection");
-  private static final byte[] SCHEMA_VERSION_ID = word("schemaVersionID");
 
   /** The frequent keys. They are recognized without a new string, whose hash would be computed. */
   private static final String[] KEYS =
@@ -54,37 +33,8 @@ public final class BlockCodec {
 
   private BlockCodec() {}
 
-  private static byte[] word(String word) {
-    return new CborWriter(1 + word.length()).text(word).toBytes();
-  }
-
-  public static byte[] encode(Block given) {
-    Block block = SealedBlocks.toEncoded(given);
-    var out = new CborWriter(BLOCK_BYTES + 48 * (block.heads().size() + block.links().size()));
-    int keys = 1;
-    keys += block.heads().isEmpty() ? 0 : 1;
-    keys += block.links().isEmpty() ? 0 : 1;
-    keys += block.signature() == null ? 0 : 1;
-    keys += block.encryption() == null ? 0 : 1;
-    out.mapHeader(keys).raw(DELTA);
-    write(out, block.delta());
-    if (!block.heads().isEmpty()) {
-      out.raw(HEADS).arrayHeader(block.heads().size());
-      block.heads().forEach(out::link);
-    }
-    if (!block.links().isEmpty()) {
-      out.raw(LINKS).arrayHeader(block.links().size());
-      for (DagLink link : block.links()) {
-        out.mapHeader(2).raw(LINK).link(link.cid()).raw(NAME).text(link.name());
-      }
-    }
-    if (block.signature() != null) {
-      writeSignature(out, block.signature());
-    }
-    if (block.encryption() != null) {
-      writeEncryption(out, block.encryption());
-    }
-    return out.toBytes();
+  public static byte[] encode(Block block) {
+    return BlockWriter.encode(SealedBlocks.toEncoded(block));
   }
 
   /**
@@ -96,41 +46,14 @@ public final class BlockCodec {
   public static byte[] withSignature(Block block, byte[] unsigned, Cid signature) {
     var end = new CborWriter(LINK_BYTES);
     if (block.encryption() != null && !SealedBlocks.isSealed(block)) {
-      writeEncryption(end, block.encryption());
+      end.raw(BlockWriter.ENCRYPTION).link(block.encryption());
     }
     int before = unsigned.length - end.length();
     var out = new CborWriter(unsigned.length + LINK_BYTES).raw(unsigned, 0, before);
-    writeSignature(out, signature).raw(unsigned, before, end.length());
+    out.raw(BlockWriter.SIGNATURE).link(signature).raw(unsigned, before, end.length());
     byte[] bytes = out.toBytes();
     bytes[0]++; // entry count of a map with less than 24 keys
     return bytes;
-  }
-
-  private static CborWriter writeSignature(CborWriter out, Cid signature) {
-    return out.raw(SIGNATURE).link(signature);
-  }
-
-  private static void writeEncryption(CborWriter out, Cid encryption) {
-    out.raw(ENCRYPTION).link(encryption);
-  }
-
-  private static void write(CborWriter out, Delta delta) {
-    out.mapHeader(1);
-    if (delta instanceof Delta.Lww lww) {
-      out.raw(LWW).mapHeader(5).raw(DATA).bytes(lww.data());
-      out.raw(DOC_ID).bytesOf(lww.docId().text());
-      out.raw(PRIORITY).unsigned(lww.priority()).raw(FIELD_NAME).text(lww.fieldName());
-    } else if (delta instanceof Delta.Counter counter) {
-      out.raw(COUNTER).mapHeader(6).raw(DATA).bytes(counter.data());
-      out.raw(DOC_ID).bytesOf(counter.docId().text()).raw(NONCE).integer(counter.nonce());
-      out.raw(PRIORITY).unsigned(counter.priority()).raw(FIELD_NAME).text(counter.fieldName());
-    } else if (delta instanceof Delta.Composite composite) {
-      out.raw(COMPOSITE).mapHeader(4).raw(DOC_ID).bytesOf(composite.docId().text());
-      out.raw(STATUS).unsigned(composite.status()).raw(PRIORITY).unsigned(composite.priority());
-    } else {
-      out.raw(COLLECTION).mapHeader(2).raw(PRIORITY).unsigned(delta.priority());
-    }
-    out.raw(SCHEMA_VERSION_ID).text(delta.schemaVersionId());
   }
 
   /** Parses a block. Throws {@code INVALID_CBOR} for anything but its canonical encoding. */

@@ -20,6 +20,9 @@ public final class CborWriter {
   static final int TAG = 6;
   static final int LINK_TAG = 42;
 
+  /** The start of every link to a block, up to its digest. */
+  private static final byte[] BLOCK_LINK = Bytes.hex("d82a58250001711220").toArray();
+
   private byte[] buffer;
   private int length;
 
@@ -89,6 +92,9 @@ public final class CborWriter {
 
   /** Writes a CID as tag 42, with a {@code 00} byte before the CID's bytes. */
   public CborWriter link(Cid cid) {
+    if (cid.codec() == Cid.DAG_CBOR) {
+      return raw(BLOCK_LINK).raw(cid.digest().unsafeArray());
+    }
     byte[] bytes = cid.toBytes();
     head(TAG, LINK_TAG);
     head(BYTES, bytes.length + 1);
@@ -130,6 +136,12 @@ public final class CborWriter {
     ensureCapacity(count);
     System.arraycopy(bytes, from, buffer, length, count);
     length += count;
+    return this;
+  }
+
+  /** Discards what was written, and keeps the array. */
+  public CborWriter clear() {
+    length = 0;
     return this;
   }
 

@@ -49,6 +49,7 @@ public final class DocumentApplier {
   private boolean isCoveredByNext;
   private boolean coversCreate;
   private boolean isKeyChecked;
+  private boolean isLiteral;
   private Collection<String> unlinked = List.of();
 
   /**
@@ -87,6 +88,18 @@ public final class DocumentApplier {
    */
   public void logAsReturn(boolean isReturn) {
     kind = isReturn ? LogEntry.Kind.RETURN : LogEntry.Kind.DOCUMENT;
+  }
+
+  /**
+   * Sets whether all values of the document are the unencrypted registers of the commits that this
+   * applier has finished or finishes next. The log can then derive the image of a new document.
+   */
+  public void setLiteral(boolean areValuesLiteral) {
+    isLiteral = areValuesLiteral;
+  }
+
+  public boolean isLiteral() {
+    return isLiteral;
   }
 
   /** Names fields that change with the next commit, although it does not link to them. */
@@ -158,11 +171,14 @@ public final class DocumentApplier {
     if (isCoveredByNext) {
       target.commits().add(new Commit(entry, blocks, null, null));
     } else {
-      LogImage image = image(names, after);
-      boolean isImplied = (op == LogEntry.Op.CREATE || coversCreate) && isImplied(image, blocks);
-      target
-          .commits()
-          .add(new Commit(entry, blocks, isImplied ? new byte[0] : LogCodec.encode(image), key));
+      boolean isFirst = op == LogEntry.Op.CREATE || coversCreate;
+      byte[] encoded = new byte[0];
+      if (!isFirst || !isLiteral) {
+        LogImage image = image(names, after);
+        encoded = isFirst && isImplied(image, blocks) ? encoded : LogCodec.encode(image);
+      }
+      assert !isFirst || !isLiteral || isImplied(image(names, after), blocks);
+      target.commits().add(new Commit(entry, blocks, encoded, key));
     }
     before = after;
     coversCreate = isCoveredByNext;

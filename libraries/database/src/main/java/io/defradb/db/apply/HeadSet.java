@@ -22,6 +22,9 @@ public record HeadSet(List<Head> heads) {
 
   /** Returns the heads after a block with these {@code parents} has been applied. */
   public HeadSet advance(Cid cid, long height, Collection<Cid> parents) {
+    if (heads.isEmpty()) {
+      return new HeadSet(List.of(new Head(cid, height)));
+    }
     List<Head> advanced = new ArrayList<>(heads.size() + 1);
     for (Head head : heads) {
       if (!parents.contains(head.cid()) && !head.cid().equals(cid)) {
@@ -35,8 +38,8 @@ public record HeadSet(List<Head> heads) {
   /** Returns the priority of the chain's next block. */
   public long nextHeight() {
     long height = 0;
-    for (Head head : heads) {
-      height = Math.max(height, head.height());
+    for (int i = 0; i < heads.size(); i++) {
+      height = Math.max(height, heads.get(i).height());
     }
     return height + 1;
   }

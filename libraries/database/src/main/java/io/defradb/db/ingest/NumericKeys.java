@@ -188,7 +188,10 @@ final class NumericKeys {
   }
 
   private static @Nullable BigDecimal number(@Nullable Value value) {
-    return value instanceof Value.Text text && DECIMAL.matcher(text.value()).matches()
+    return value instanceof Value.Text text
+            && !text.value().isEmpty()
+            && text.value().charAt(0) <= '9' // most texts need no matcher
+            && DECIMAL.matcher(text.value()).matches()
         ? new BigDecimal(text.value())
         : null;
   }

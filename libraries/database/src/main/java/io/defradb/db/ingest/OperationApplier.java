@@ -188,7 +188,7 @@ final class OperationApplier {
       if (operation.kind() == Kind.UPDATE) {
         throw notFound(found.docId());
       }
-      Map<String, Value> stated = new HashMap<>(document);
+      Map<String, Value> stated = guard.isActive() ? new HashMap<>(document) : Map.of();
       document.putAll(OmittedValues.of(collection, row, former));
       DocId created = create(operation, collection, match.key(), found, document);
       guard.recordCreate(created, stated);

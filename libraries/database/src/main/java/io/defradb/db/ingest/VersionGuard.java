@@ -338,4 +338,9 @@ final class VersionGuard {
   private Entry fieldsEntry(DocId docId) {
     return entries.entry(collection, VersionEntries.FIELDS, List.of(docId.text()));
   }
+
+  /** Returns whether the operation has a version that is compared. */
+  boolean isActive() {
+    return change != null;
+  }
 }

@@ -136,7 +136,7 @@ public final class DocumentRecord {
 
   /** Encodes the record. {@link #putSeq} sets {@code lastSeq} later, when it is known. */
   public byte[] encode() {
-    var out = new Varints.Out(512);
+    var out = new Varints.Out(64 + 32 * fields.size());
     out.octet(VERSION).octet(status.ordinal()).bytes(new byte[Long.BYTES]);
     out.varint(schemaVersion).varint(fields.size());
     for (Map.Entry<Integer, Field> field : fields.entrySet()) {

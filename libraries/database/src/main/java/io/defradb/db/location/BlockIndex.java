@@ -119,27 +119,29 @@ public final class BlockIndex implements AutoCloseable {
    * wait until the store has taken a full table, and throws the store's exceptions.
    */
   public void add(Cid cid, long seq) {
-    if (addIfRoom(cid, seq)) {
-      return;
-    }
-    fileFull();
-    synchronized (this) {
-      if (!hasRoom(seq)) {
-        beginTable(committedSeq.getAsLong());
-      }
-      if (!addIfRoom(cid, seq)) {
-        throw new DefraException(ErrorCode.TOO_LARGE, "a transaction is too large");
-      }
-    }
-    schedule();
+    add(new IndexBatch().add(cid, seq));
   }
 
-  private synchronized boolean addIfRoom(Cid cid, long seq) {
-    if (!hasRoom(seq)) {
-      return false;
+  /** Adds several blocks like {@link #add(Cid, long)}. */
+  public void add(IndexBatch blocks) {
+    for (int added = addIfRoom(blocks, 0); added < blocks.size(); ) {
+      fileFull();
+      synchronized (this) {
+        if (!hasRoom(blocks.seq(added))) {
+          beginTable(committedSeq.getAsLong());
+        }
+        int before = added;
+        added = addIfRoom(blocks, before);
+        if (added == before) {
+          throw new DefraException(ErrorCode.TOO_LARGE, "a transaction is too large");
+        }
+      }
+      schedule();
     }
-    newest().add(IndexEntry.hash(cid), seq);
-    return true;
+  }
+
+  private synchronized int addIfRoom(IndexBatch blocks, int from) {
+    return newest().add(blocks, from, tableSizeMax);
   }
 
   /** Returns a snapshot of the store in which all blocks can be found. */

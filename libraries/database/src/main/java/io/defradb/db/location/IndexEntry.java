@@ -1,7 +1,6 @@
 package io.defradb.db.location;
 
 import io.defradb.multiformats.Cid;
-import java.nio.ByteBuffer;
 
 /**
  * Packs an entry of the index into a positive {@code long}: the first 35 bits of a digest, and the
@@ -12,10 +11,17 @@ final class IndexEntry {
   static final int HASH_BITS = Long.SIZE - 1 - OFFSET_BITS;
   static final long OFFSET_MAX = (1L << OFFSET_BITS) - 1;
 
+  private static final int HASH_BYTES = (HASH_BITS + Byte.SIZE - 1) / Byte.SIZE;
+
   private IndexEntry() {}
 
   static long hash(Cid cid) {
-    return ByteBuffer.wrap(cid.digest().unsafeArray()).getLong() >>> (Long.SIZE - HASH_BITS);
+    byte[] digest = cid.digest().unsafeArray();
+    long first = 0;
+    for (int i = 0; i < HASH_BYTES; i++) {
+      first = first << Byte.SIZE | digest[i] & 0xff;
+    }
+    return first >>> (HASH_BYTES * Byte.SIZE - HASH_BITS);
   }
 
   static long of(long hash, long offset) {

@@ -35,7 +35,20 @@ final class IndexTable {
     return seq > base && seq - base <= IndexEntry.OFFSET_MAX;
   }
 
+  /** Adds entries from a position on while they fit, and returns the position after them. */
+  synchronized int add(IndexBatch blocks, int from, int sizeMax) {
+    int next = from;
+    for (; next < blocks.size() && size < sizeMax && reaches(blocks.seq(next)); next++) {
+      append(blocks.hash(next), blocks.seq(next));
+    }
+    return next;
+  }
+
   synchronized void add(long hash, long seq) {
+    append(hash, seq);
+  }
+
+  private void append(long hash, long seq) {
     int bucket = bucket(hash);
     if (sizes[bucket] == buckets[bucket].length) {
       buckets[bucket] = Arrays.copyOf(buckets[bucket], Math.max(5, 2 * sizes[bucket]));

@@ -3,10 +3,9 @@ package io.defradb.db.location;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import java.util.ArrayDeque;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.function.LongPredicate;
 
 /** Chooses neighbouring runs of the index, and merges their entries. */
@@ -60,19 +59,23 @@ record RunMerge(List<IndexRun> runs) {
   /** Passes the entries of the records that are kept to a run that begins at {@link #base}. */
   void writeTo(RunWriter target, KeyValueStore store, LongPredicate isKept) {
     long base = base();
-    var open = new PriorityQueue<Input>(Comparator.comparingLong(input -> input.entry));
+    List<Input> open = new ArrayList<>();
     for (IndexRun run : runs) {
       var input = new Input(store, run, run.base - base);
       if (input.advance()) {
         open.add(input);
       }
     }
-    for (Input next = open.poll(); next != null; next = open.poll()) {
+    while (!open.isEmpty()) {
+      Input next = open.get(0); // there are few runs, so a search is cheaper than a heap
+      for (int i = 1; i < open.size(); i++) {
+        next = open.get(i).entry < next.entry ? open.get(i) : next;
+      }
       if (isKept.test(base + IndexEntry.offset(next.entry))) {
         target.add(next.entry);
       }
-      if (next.advance()) {
-        open.add(next);
+      if (!next.advance()) {
+        open.remove(next);
       }
     }
   }

@@ -22,7 +22,10 @@ public final class BlockEncoder {
   private final ByteSink out;
   private final SymbolWriter symbols;
 
-  /** The positions of the blocks of the current group. */
+  /** The first blocks of the current group. Searching a few is cheaper than hashing them. */
+  private final Cid[] first = new Cid[16];
+
+  /** The positions of the later blocks of the current group. */
   private final Map<Cid, Integer> positions = new HashMap<>();
 
   private int count;
@@ -52,7 +55,11 @@ public final class BlockEncoder {
     } else if (!signature(block.bytes())) {
       out.octet(BlockKind.RAW.ordinal()).prefixed(block.bytes());
     }
-    positions.put(block.cid(), count++);
+    if (count < first.length) {
+      first[count++] = block.cid();
+    } else {
+      positions.put(block.cid(), count++);
+    }
   }
 
   /** Returns {@code null} unless a block is a commit that can be rebuilt from its parts. */
@@ -79,6 +86,16 @@ public final class BlockEncoder {
             && (!(delta instanceof Delta.Counter counter) || symbols.isExact(counter.fieldName()))
             && isUsual(commit.signature())
             && isUsual(commit.encryption());
+    return isExact && (isLeaf(commit) || areLinksExact(commit));
+  }
+
+  /** Most blocks have no links, and need no iterators. */
+  private static boolean isLeaf(Block commit) {
+    return commit.heads().isEmpty() && commit.links().isEmpty();
+  }
+
+  private boolean areLinksExact(Block commit) {
+    boolean isExact = true;
     for (Cid head : commit.heads()) {
       isExact &= isUsual(head);
     }
@@ -135,6 +152,16 @@ public final class BlockEncoder {
     } else {
       header(BlockKind.COLLECTION, commit);
     }
+    if (isLeaf(commit)) {
+      out.varint(0).varint(0);
+    } else {
+      links(commit);
+    }
+    link(commit.encryption());
+    link(commit.signature());
+  }
+
+  private void links(Block commit) {
     out.varint(commit.heads().size());
     for (Cid head : commit.heads()) {
       link(head);
@@ -144,8 +171,6 @@ public final class BlockEncoder {
       symbols.write(out, link.name());
       link(link.cid());
     }
-    link(commit.encryption());
-    link(commit.signature());
   }
 
   private void header(BlockKind kind, Block commit) {
@@ -168,11 +193,25 @@ public final class BlockEncoder {
     if (cid == null) {
       return;
     }
-    Integer position = positions.get(cid);
-    if (position != null) {
+    int position = position(cid);
+    if (position >= 0) {
       out.varint(count - position);
     } else {
       out.varint(0).prefixed(cid.digest());
     }
+  }
+
+  /** Returns the last position of a block in the group, or -1. */
+  private int position(Cid cid) {
+    Integer later = count > first.length ? positions.get(cid) : null;
+    if (later != null) {
+      return later;
+    }
+    int hash = cid.hashCode();
+    int position = Math.min(count, first.length) - 1;
+    while (position >= 0 && (first[position].hashCode() != hash || !first[position].equals(cid))) {
+      position--;
+    }
+    return position;
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Replaces strings that probably repeat, such as field names and version IDs, by their numbers in a
@@ -17,9 +18,16 @@ public final class SymbolWriter {
   /** Longer strings are written in place. */
   public static final int SYMBOL_BYTES_MAX = 255;
 
+  private static final int RECENT = 32;
+
   private final List<Bytes> symbols = new ArrayList<>();
   private final Map<Bytes, Integer> numbers = new HashMap<>();
   private final Map<String, Integer> numbersOfTexts = new HashMap<>();
+
+  /** The texts that were last written, by their hash. They are found without a comparison. */
+  private final @Nullable String[] recent = new String[RECENT];
+
+  private final int[] recentNumbers = new int[RECENT];
 
   /** Creates an empty table. */
   public SymbolWriter() {}
@@ -30,8 +38,8 @@ public final class SymbolWriter {
   }
 
   public void write(ByteSink out, String text) {
-    Integer known = numbersOfTexts.get(text);
-    if (known != null) {
+    int known = number(text);
+    if (known != 0) {
       out.varint(known);
       return;
     }
@@ -59,6 +67,21 @@ public final class SymbolWriter {
 
   /** Returns false for a text that UTF-8 changes. */
   boolean isExact(String text) {
-    return numbersOfTexts.containsKey(text) || Bytes.utf8(text).toUtf8().equals(text);
+    return number(text) != 0 || Bytes.utf8(text).toUtf8().equals(text);
+  }
+
+  /** Returns 0 for a text that is not in the table. */
+  @SuppressWarnings("ReferenceEquality")
+  private int number(String text) {
+    int slot = text.hashCode() & RECENT - 1;
+    if (recent[slot] != text) {
+      Integer number = numbersOfTexts.get(text);
+      if (number == null) {
+        return 0;
+      }
+      recent[slot] = text;
+      recentNumbers[slot] = number;
+    }
+    return recentNumbers[slot];
   }
 }

@@ -8,6 +8,9 @@ import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.SortedChanges;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -28,6 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class Overlay implements AutoCloseable {
   /** Memory of an entry without its key and value, in bytes. */
   private static final int ENTRY_COST = 112;
+
+  private static final VarHandle LONGS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
   private final Snapshot snapshot;
   private final boolean isReadOnly;
@@ -419,9 +425,16 @@ public final class Overlay implements AutoCloseable {
    * Returns a 64-bit hash of a key. A collision is improbable and only causes a needless conflict.
    */
   public static long fingerprint(ColumnFamily columnFamily, byte[] key) {
-    long hash = 0xcbf29ce484222325L ^ columnFamily.id();
-    for (byte b : key) {
-      hash = (hash ^ (b & 0xff)) * 0x100000001b3L;
+    long hash =
+        (0xcbf29ce484222325L ^ columnFamily.id()) * 0x100000001b3L
+            + key.length * 0x632be59bd9b4e019L;
+    int at = 0;
+    for (; at + Long.BYTES <= key.length; at += Long.BYTES) {
+      hash = (hash ^ (long) LONGS.get(key, at)) * 0x9e3779b97f4a7c15L;
+      hash ^= hash >>> 32;
+    }
+    for (; at < key.length; at++) {
+      hash = (hash ^ (key[at] & 0xff)) * 0x100000001b3L;
     }
     hash ^= hash >>> 32;
     hash *= 0x9e3779b97f4a7c15L;

@@ -1,6 +1,7 @@
 package io.defradb.db.txn;
 
 import io.defradb.db.apply.Commit;
+import io.defradb.db.location.IndexBatch;
 import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.FrameWriter;
 import io.defradb.db.log.LogEntry;
@@ -17,6 +18,9 @@ final class EncodedCommits {
 
   /** The index of the last commit of each frame. */
   private final List<Integer> ends = new ArrayList<>();
+
+  /** Filled while the blocks are in the processor's cache, and before the commit's lock. */
+  private final IndexBatch index = new IndexBatch();
 
   interface Target {
     void put(ColumnFamily column, byte[] key, byte[] value);
@@ -44,8 +48,10 @@ final class EncodedCommits {
             first.blocks().size(),
             blocks,
             second.impliesImage());
+        index.add(blocks, i);
       } else {
         writer.add(i, List.of(entry), 0, first.blocks(), first.impliesImage());
+        index.add(first.blocks(), i);
       }
       if (i == commits.size() - 1 || writer.isFull() || !writer.reaches(i + 2)) {
         frames.add(writer.finish(i));
@@ -53,6 +59,11 @@ final class EncodedCommits {
         writer = i == commits.size() - 1 ? writer : new FrameWriter();
       }
     }
+  }
+
+  /** Returns the blocks with the positions of their records. */
+  IndexBatch index() {
+    return index;
   }
 
   int size() {

@@ -63,7 +63,7 @@ final class EncodedTransaction {
 
   /** Adds the blocks to the index. */
   void addTo(BlockIndex index, long firstSeq) {
-    commits.forEachBlock(firstSeq, (cid, seq, frame) -> index.add(cid, seq));
+    index.add(commits.index().at(firstSeq));
   }
 
   /** Writes the sequence number of each document's last commit into its record. */

@@ -94,6 +94,9 @@ final class DocumentChange {
     this.isPlain = isPlain;
     this.encryption = encryption;
     this.applier = applier;
+    if (isCreate) {
+      applier.setLiteral(isPlain && collection.fieldPolicies().isEmpty());
+    }
     this.documentKey = encryption.isWholeDocument() ? tools.keys().create(docId, null) : null;
   }
 
@@ -117,6 +120,7 @@ final class DocumentChange {
    * @param byPlace value CBOR by index of the field
    */
   void keepLocally(Map<Integer, Bytes> byPlace) {
+    applier.setLiteral(false);
     Map<Integer, Bytes> values = new HashMap<>();
     byPlace.forEach((place, value) -> values.put(collection.fieldNumber(place), value));
     Map<Integer, DocumentRecord.Field> fields = applier.state().record().fields();
@@ -147,6 +151,7 @@ final class DocumentChange {
     if (isApplied.test(commit.made().cid())) {
       return;
     }
+    applier.setLiteral(false);
     List<EncodedBlock> encoded = new ArrayList<>();
     for (SharedIncrement.Field field : commit.fields()) {
       if (!isApplied.test(field.made().cid())) {
@@ -181,6 +186,7 @@ final class DocumentChange {
     for (FieldInput.Written field : fields) {
       Bytes data = Bytes.wrap(ValueCbor.encode(field.kind(), field.value()));
       Block block = fieldBlock(field, data, style);
+      applier.setLiteral(applier.isLiteral() && block.delta() instanceof Delta.Lww);
       made.add(block);
       signed.add(style.signsFields() && block.delta().priority() == 1);
       plain.add(data);

@@ -32,8 +32,8 @@ final class RocksDbOptions implements AutoCloseable {
 
   private static final long PENDING_COMPACTION_BYTES_MAX = 256 * 1024 * MIB;
 
-  /** Fraction of a memtable that its filter uses, also while empty: ten bits for 500 bytes. */
-  private static final double MEMTABLE_FILTER_RATIO = 0.0025;
+  /** Fraction of a memtable that its filter uses, also while empty: eight bits for 100 bytes. */
+  private static final double MEMTABLE_FILTER_RATIO = 0.01;
 
   /** Options without a setter. */
   private static final Properties MORE_OPTIONS = new Properties();
