@@ -25,6 +25,8 @@ public final class BlockEncoder {
   /** The first blocks of the current group. Searching a few is cheaper than hashing them. */
   private final Cid[] first = new Cid[16];
 
+  private final int[] hashes = new int[first.length];
+
   /** The positions of the later blocks of the current group. */
   private final Map<Cid, Integer> positions = new HashMap<>();
 
@@ -56,6 +58,7 @@ public final class BlockEncoder {
       out.octet(BlockKind.RAW.ordinal()).prefixed(block.bytes());
     }
     if (count < first.length) {
+      hashes[count] = block.cid().hashCode();
       first[count++] = block.cid();
     } else {
       positions.put(block.cid(), count++);
@@ -209,7 +212,7 @@ public final class BlockEncoder {
     }
     int hash = cid.hashCode();
     int position = Math.min(count, first.length) - 1;
-    while (position >= 0 && (first[position].hashCode() != hash || !first[position].equals(cid))) {
+    while (position >= 0 && (hashes[position] != hash || !first[position].equals(cid))) {
       position--;
     }
     return position;

@@ -1,6 +1,7 @@
 package io.defradb.db.write;
 
 import io.defradb.crdt.CrdtType;
+import io.defradb.db.keys.StoredFields;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
@@ -47,6 +48,20 @@ final class FieldInput {
       }
     }
     return written;
+  }
+
+  /** Returns whether a new document needs no default, and its values have their stored names. */
+  static boolean isComplete(CollectionVersion version, Map<String, Value> given) {
+    int stored = 0;
+    for (int i = 0; i < version.fields().size(); i++) {
+      CollectionField field = version.fields().get(i);
+      if (given.containsKey(field.name())) {
+        stored += StoredFields.isStored(field) ? 1 : 0;
+      } else if (field.defaultValue() != null) {
+        return false;
+      }
+    }
+    return stored == given.size();
   }
 
   static Map<String, Value> values(Map<String, Written> fields) {

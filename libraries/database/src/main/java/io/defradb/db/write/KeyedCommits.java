@@ -41,8 +41,8 @@ record KeyedCommits(
   List<NewCommit> of(
       Map<String, Value> key, Map<String, Value> values, Map<String, Value> increments) {
     Map<String, Value> initial = canShare() ? InitialCounters.among(collection, values) : Map.of();
-    Map<String, Value> rest = new LinkedHashMap<>(values);
-
+    Map<String, Value> rest =
+        initial.isEmpty() && increments.isEmpty() ? values : new LinkedHashMap<>(values);
     initial.keySet().forEach(rest::remove);
     increments.forEach(
         (name, amount) -> rest.merge(name, amount, (start, more) -> sum(name, start, more)));

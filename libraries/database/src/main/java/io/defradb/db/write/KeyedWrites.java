@@ -85,7 +85,11 @@ record KeyedWrites(
       EncryptionChoice encryption) {
     Map<String, Value> all = new LinkedHashMap<>(values);
     all.putAll(key.values());
-    createKeyed(collection, key, completed(collection, all), increments, encryption);
+    // The commits check the values, so values that need no completion are not resolved twice.
+    boolean isComplete =
+        collection.identity().generated().isEmpty() && FieldInput.isComplete(collection, all);
+    createKeyed(
+        collection, key, isComplete ? all : completed(collection, all), increments, encryption);
   }
 
   /** Creates the document of a key from all its values; changes the map. */

@@ -27,7 +27,7 @@ import org.rocksdb.WriteBufferManager;
 final class RocksDbOptions implements AutoCloseable {
   private static final int KIB = 1024;
   private static final long MIB = 1024 * 1024;
-  private static final double BLOOM_BITS_PER_KEY = 10;
+  private static final double BLOOM_BITS_PER_KEY = 14;
   private static final int LEVEL0_FILES_MAX = 36;
 
   private static final long PENDING_COMPACTION_BYTES_MAX = 256 * 1024 * MIB;
