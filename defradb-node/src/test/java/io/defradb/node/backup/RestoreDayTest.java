@@ -74,7 +74,8 @@ class RestoreDayTest {
             root ->
                 assertThat(folder.resolve(root + "/config.yaml"))
                     .content()
-                    .contains("require-auth: true", "file: audit.jsonl", "type: local"));
+                    .contains(
+                        "require-auth: true", "file: audit.jsonl", "type: local", "onapi: false"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.defradb.mqtt;
 
 import io.defradb.error.DefraException;
+import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.mqtt.mapping.Message;
 import io.defradb.mqtt.wire.BrokerConnection;
@@ -30,6 +31,7 @@ record MessagePump(
     BooleanSupplier isWanted) {
   private static final Duration POLL = Duration.ofMillis(250);
   private static final Duration SUBSCRIBE_AGAIN = Duration.ofSeconds(30);
+  private static final Duration CHECK_AGAIN = Duration.ofSeconds(2);
   private static final Duration DRAIN_MAX = Duration.ofMinutes(5);
   private static final int PACKETS_MAX = 1024;
   private static final int BYTES_MAX = 2 << 20;
@@ -37,11 +39,18 @@ record MessagePump(
   void run() throws IOException, InterruptedException {
     subscriptions.request();
     long requestedNanos = System.nanoTime();
+    long checkedNanos = requestedNanos;
     while (isWanted.getAsBoolean()) {
       if (subscriptions.areSettled()) {
         state.set(true, subscriptions.problem());
       }
       pump();
+      if (System.nanoTime() - checkedNanos > CHECK_AGAIN.toNanos()) {
+        checkedNanos = System.nanoTime();
+        if (subscriptions.checkSuccession()) {
+          state.noteLostSession();
+        }
+      }
       boolean isDone = subscriptions.areSettled() && subscriptions.problem().isEmpty();
       if (!isDone && System.nanoTime() - requestedNanos > SUBSCRIBE_AGAIN.toNanos()) {
         if (!subscriptions.areSettled()) {
@@ -101,7 +110,9 @@ record MessagePump(
         return;
       }
       packets.add(packet);
-      if (packet instanceof Packet.Publish publish) {
+      if (packet instanceof Packet.Publish publish && subscriptions.isRepeatedRetained(publish)) {
+        state.count(MqttIntake.Count.IGNORED);
+      } else if (packet instanceof Packet.Publish publish) {
         Instant time = state.received(clock.instant(), publish.qos());
         writes.add(
             new Write.Received(

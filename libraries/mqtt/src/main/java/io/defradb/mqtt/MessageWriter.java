@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.ingest.IngestTransaction;
+import io.defradb.db.log.ByteSink;
 import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.fleet.mqtt.MqttIntake.Count;
 import io.defradb.fleet.mqtt.MqttIntake.Rejection;
@@ -100,13 +101,18 @@ final class MessageWriter {
           for (Rejection kept : page) {
             writes.add(
                 new Write.Retried(
-                    kept,
-                    new Message(kept.topic(), kept.payload(), kept.time(), UUID.randomUUID())));
+                    kept, new Message(kept.topic(), kept.payload(), kept.time(), idOf(kept))));
           }
           write(source, writes, results::add);
         });
     int rejected = Collections.frequency(results, Count.REJECTED);
     return new MqttIntake.Retry(results.size() - rejected, rejected);
+  }
+
+  /** A restored node that retries a message again must create the same document. */
+  private static UUID idOf(Rejection kept) {
+    var name = new ByteSink().text(kept.time().toString()).text(kept.topic());
+    return UUID.nameUUIDFromBytes(name.prefixed(kept.payload()).toBytes());
   }
 
   /** See {@link MqttIntake#discard}. */

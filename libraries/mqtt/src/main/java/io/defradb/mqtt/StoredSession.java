@@ -18,6 +18,8 @@ record StoredSession(LocalState local) {
   private static final byte[] CLIENT_ID = {'c'};
   private static final byte[] SESSION = {'s'};
 
+  private static final byte[] EMPTY_START = {'n'};
+
   /** The prefixes of the keys of {@link Deliveries}. */
   private static final byte[][] DELIVERIES = {Deliveries.SEQUENCE, {Deliveries.HELD}};
 
@@ -62,6 +64,19 @@ record StoredSession(LocalState local) {
   /** Notes that another node, or this node before a restore, may have stored what is in flight. */
   void adopt() {
     local.put(Space.MQTT, Deliveries.ADOPTED, new byte[0]);
+  }
+
+  /** Notes that the broker had no session at this node's first connection. */
+  void noteEmptyStart() {
+    local.put(Space.MQTT, EMPTY_START, new byte[0]);
+  }
+
+  boolean hadEmptyStart() {
+    return local.get(Space.MQTT, EMPTY_START) != null;
+  }
+
+  void forgetEmptyStart() {
+    local.delete(Space.MQTT, EMPTY_START);
   }
 
   void forgetMessages() {

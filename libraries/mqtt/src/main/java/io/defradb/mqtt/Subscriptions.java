@@ -6,16 +6,19 @@ import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
 import io.defradb.fleet.mqtt.MqttSource;
+import io.defradb.fleet.mqtt.TopicFilter;
 import io.defradb.mqtt.wire.BrokerConnection;
 import io.defradb.mqtt.wire.Packet;
+import io.defradb.replication.job.restore.CommitRecovery;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
- * Makes the filters of a stored session equal to those of a source. A filter that the session has
- * is not requested again, because the broker would repeat its retained messages. Not thread-safe.
+ * Makes the filters of a stored session equal to those of a source. It requests all of them on each
+ * connection, because a broker that has crashed can have an older session. Not thread-safe.
  */
 final class Subscriptions {
   private static final int FIRST_ERROR = 0x80;
@@ -24,6 +27,11 @@ final class Subscriptions {
   private final BrokerConnection connection;
   private final MqttSource source;
   private final StoredSession.State state;
+
+  /** The filters whose retained messages the session has received before this connection. */
+  private final List<TopicFilter> known = new ArrayList<>();
+
+  private boolean isRequested;
   private List<String> requested = List.of();
   private List<String> ending = List.of();
   private String problem = "";
@@ -44,15 +52,20 @@ final class Subscriptions {
   }
 
   private void begin(Transaction transaction, boolean hasSession) {
+    known.clear();
     var session = new StoredSession(transaction.local());
     StoredSession.State last = session.state();
     boolean isSameClient = last != null && last.clientId().equals(state.clientId());
     if (last != null && isSameClient && hasSession) {
       state.filters().putAll(last.filters());
+      last.filters().forEach((filter, qos) -> know(qos > 0, filter));
     } else {
       session.forgetMessages();
       if (hasSession) {
         session.adopt();
+        source.subscriptions().forEach(filter -> know(true, filter));
+      } else if (last == null) {
+        session.noteEmptyStart();
       }
       isLost = last != null && !last.filters().isEmpty();
       if (isLost) {
@@ -62,19 +75,59 @@ final class Subscriptions {
     session.put(state);
   }
 
+  private void know(boolean isKnown, String filter) {
+    if (isKnown) {
+      known.add(TopicFilter.parse(filter));
+    }
+  }
+
+  /**
+   * Returns whether a message is only the broker's response to a repeated subscription. This node,
+   * or the device that it replaces, has received it before, and maybe newer values.
+   */
+  boolean isRepeatedRetained(Packet.Publish message) {
+    return message.isRetained()
+        && !message.isResent()
+        && known.stream().anyMatch(filter -> filter.match(message.topic()) != null);
+  }
+
+  /**
+   * Reports a loss if the node has found no session at its first connection, and has since learnt
+   * from its hub that it replaces a device. Returns whether it has.
+   */
+  boolean checkSuccession() {
+    boolean isDue =
+        database.read(
+            it ->
+                new StoredSession(it.local()).hadEmptyStart()
+                    && CommitRecovery.isReplacing(it.local()));
+    if (isDue) {
+      ConflictRetry.OWN.commit(
+          database,
+          transaction -> {
+            new StoredSession(transaction.local()).forgetEmptyStart();
+            new AccountStore(transaction).add(Reason.MQTT_SESSION_LOST, "", 1, List.of());
+          });
+    }
+    return isDue;
+  }
+
   /** Returns whether an earlier session has ended, so that messages may be lost. */
   boolean hasLostSession() {
     return isLost;
   }
 
-  /** Requests the missing filters before it ends the others, so that no message is missed. */
+  /** Requests the wanted filters before it ends the others, so that no message is missed. */
   void request() throws IOException {
     SortedSet<String> wanted = source.subscriptions();
     requested =
-        wanted.stream().filter(it -> state.filters().getOrDefault(it, 0) != source.qos()).toList();
+        wanted.stream()
+            .filter(it -> !isRequested || state.filters().getOrDefault(it, 0) != source.qos())
+            .toList();
+    isRequested = true;
     ending = state.filters().keySet().stream().filter(it -> !wanted.contains(it)).toList();
     if (!requested.isEmpty()) {
-      requested.forEach(filter -> state.filters().put(filter, 0));
+      requested.forEach(filter -> state.filters().putIfAbsent(filter, 0));
       save();
       connection.subscribe(requested, source.qos());
     }
@@ -87,6 +140,7 @@ final class Subscriptions {
     problem = "";
     for (int i = 0; i < requested.size(); i++) {
       int code = i < response.codes().size() ? response.codes().get(i) : FIRST_ERROR;
+      state.filters().put(requested.get(i), 0);
       if (code >= FIRST_ERROR) {
         problem =
             "the broker rejects the subscription to "

@@ -12,6 +12,7 @@ import io.defradb.fleet.yaml.MqttReader;
 import io.defradb.mqtt.testing.Mosquitto;
 import io.defradb.mqtt.wire.Credentials;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -45,7 +46,7 @@ class MqttSubscriberTest {
         - {topic: state/+device, collection: State, value: on, update: true}
       """;
 
-  private final Site site = new Site(SDL);
+  private Site site = new Site(SDL);
   private Mosquitto broker;
   private MqttSubscriber subscriber;
   private volatile MqttSource source;
@@ -369,5 +370,49 @@ class MqttSubscriberTest {
     broker.publish("keyed/pump", 1, List.of("{\"Time\":\"2026-01-01T00:00:00Z\"}"));
     awaitCount(Count.STORED, 11);
     assertThat(subscriber.status().warnings()).isEmpty();
+  }
+
+  @Test
+  void givenABrokerThatReturnsToAnOlderSession_thenTheNewerFilterIsSubscribedAgain(
+      @TempDir Path other) throws Exception {
+    broker.close();
+    broker = new Mosquitto(other).start("persistence true");
+    configure(broker.url(), "5", RULES.replace("keyed/", "former/"));
+    start();
+    awaitProblem("");
+    broker.close();
+    awaitProblem("unavailable");
+    byte[] older = Files.readAllBytes(other.resolve("mosquitto.db"));
+    configure(broker.url(), "5", RULES);
+    broker.start("persistence true");
+    awaitProblem("");
+    broker.close();
+    awaitProblem("unavailable");
+
+    Files.write(other.resolve("mosquitto.db"), older);
+    broker.start("persistence true");
+    awaitProblem("");
+    broker.publish("keyed/pump", 2, readings(10));
+
+    awaitCount(Count.STORED, 10);
+  }
+
+  @Test
+  void givenAnOlderRetainedState_whenAnotherNodeContinuesTheSession_thenItIsIgnored()
+      throws Exception {
+    configure(broker.url(), "5", RULES);
+    source = source.orClientId("site");
+    start();
+    awaitProblem("");
+    broker.publish(new byte[] {'1'}, "-t", "state/lamp", "-q", "1", "-r", "-s");
+    broker.publish("state/lamp", 1, List.of("0"));
+    awaitCount(Count.STORED, 2);
+    subscriber.close();
+
+    site = new Site(SDL);
+    start();
+
+    awaitCount(Count.IGNORED, 1);
+    assertThat(site.values("State", "on")).isEmpty();
   }
 }

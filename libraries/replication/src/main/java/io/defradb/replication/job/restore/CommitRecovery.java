@@ -480,4 +480,10 @@ public final class CommitRecovery implements ConnectionListener {
           .getBytes(StandardCharsets.US_ASCII);
     }
   }
+
+  /** Returns whether a hub has told this node that it replaces another device. */
+  public static boolean isReplacing(LocalState local) {
+    return local.list(LocalState.Space.REPLICATOR, new byte[] {'h'}).stream()
+        .anyMatch(it -> new String(it.key(), StandardCharsets.US_ASCII).contains("/"));
+  }
 }
