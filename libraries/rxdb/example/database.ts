@@ -1,29 +1,10 @@
 import { replicateDefraDB, withDefraDB } from "defradb-rxdb";
-import { createRxDatabase, type RxCollection, type RxJsonSchema } from "rxdb";
+import { createRxDatabase, type RxCollection } from "rxdb";
 import { getRxStorageDexie } from "rxdb/plugins/storage-dexie";
+import { schema, type Task } from "./task.js";
 
 /** The address of the node, which the bundler fills in. */
 declare const NODE_URL: string;
-
-export interface Task {
-  id: string;
-  title?: string;
-  done?: boolean;
-  votes?: number;
-}
-
-const schema: RxJsonSchema<Task> = {
-  version: 0,
-  type: "object",
-  primaryKey: "id",
-  properties: {
-    id: { type: "string", maxLength: 100 },
-    title: { type: "string" },
-    done: { type: "boolean" },
-    votes: { type: "integer" },
-  },
-  required: ["id"],
-};
 
 const database = await createRxDatabase<{ tasks: RxCollection<Task> }>({
   name: "tasks",

@@ -17,7 +17,7 @@ export class Layout {
 
   /** Throws if the two schemas do not fit. */
   constructor(
-    private readonly local: LocalCollection,
+    private readonly local: Pick<LocalCollection, "name" | "schema" | "primaryKey" | "fieldNames">,
     private readonly description: CollectionDescription,
   ) {
     const { version, schema } = description;

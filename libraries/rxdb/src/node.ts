@@ -100,7 +100,7 @@ export class NodeApi {
       const lines = chunk.split("\n");
       lines[0] = rest + lines[0];
       rest = lines.pop() ?? "";
-      yield lines.filter((line) => line !== "").map((line) => parse<SnapshotLine>(line));
+      yield lines.filter((line) => line !== "").map((line) => parseExactly<SnapshotLine>(line));
     }
   }
 
@@ -109,7 +109,7 @@ export class NodeApi {
     for await (const chunk of this.chunks(path, body, interrupt)) {
       text += chunk;
     }
-    return parse(text);
+    return parseExactly(text);
   }
 
   private async *chunks(path: string, body?: string, interrupt?: AbortSignal) {
@@ -184,7 +184,7 @@ export class NodeApi {
 }
 
 /** Parses JSON. Integers above 2^53 become `bigint` where the engine provides their digits. */
-function parse<T>(text: string): T {
+export function parseExactly<T>(text: string): T {
   if (!/\d{16}/.test(text)) {
     return JSON.parse(text);
   }

@@ -4,6 +4,7 @@ import { browserTest } from "./browser.js";
 import { feedTests } from "./feed.js";
 import { migrationTests } from "./migration.js";
 import { node } from "./node.js";
+import { peerTests } from "./peer/all.js";
 import { valueTests } from "./values.js";
 import { writeTests } from "./writes.js";
 
@@ -18,14 +19,16 @@ function failForOpenResources(): void {
 // All tests share one node, because its start takes longer than most of them.
 describe("defradb-rxdb", { timeout: 600_000 }, () => {
   before(() => node.open());
-  after(async () => {
-    await node.close();
-    setTimeout(failForOpenResources, EXIT_MS).unref();
-  });
+  after(() => node.close());
   writeTests();
   migrationTests();
   valueTests();
   accessTests();
   feedTests();
   browserTest();
+});
+
+describe("defradb-rxdb/peer", { timeout: 800_000 }, () => {
+  peerTests();
+  after(() => void setTimeout(failForOpenResources, EXIT_MS).unref());
 });

@@ -1,53 +1,16 @@
 import assert from "node:assert/strict";
-import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
-import { delimiter, join } from "node:path";
 import { it, type TestContext } from "node:test";
 import { build } from "esbuild";
-import { type BrowserContext, chromium, type Page } from "playwright-core";
+import type { BrowserContext } from "playwright-core";
 import { serveExample } from "../example/server.js";
+import { add, awaitStatus, launch, rename, shown, task } from "./chromium.js";
 import { addType, onNode } from "./device.js";
 import { eventually, node } from "./node.js";
 
-/** Returns the tasks that a page shows. */
-function shown(page: Page) {
-  return page.locator("#tasks li").evaluateAll((rows) =>
-    rows.map((row) => ({
-      title: row.querySelector<HTMLInputElement>(".title")?.value,
-      done: row.querySelector<HTMLInputElement>(".done")?.checked,
-      votes: Number(row.querySelector(".vote")?.textContent?.slice(2)),
-    })),
-  );
-}
-
-function task(page: Page, title: string) {
-  return page.locator("#tasks li", { has: page.locator(`.title[value="${title}"]`) });
-}
-
-async function add(page: Page, title: string): Promise<void> {
-  await page.getByLabel("New task").fill(title);
-  await page.getByLabel("New task").press("Enter");
-  await task(page, title).waitFor();
-}
-
-async function rename(page: Page, from: string, to: string): Promise<void> {
-  await task(page, from).getByLabel("Title").fill(to);
-  await page.keyboard.press("Enter");
-  await task(page, to).waitFor();
-}
-
-function awaitStatus(page: Page, text: string) {
-  return eventually(async () => assert.equal(await page.getByRole("status").textContent(), text));
-}
-
-async function launch(t: TestContext) {
-  const executablePath = (process.env.PATH ?? "")
-    .split(delimiter)
-    .map((folder) => join(folder, "chromium"))
-    .find((file) => existsSync(file));
-  assert.ok(executablePath, "chromium is not on the PATH");
-  const browser = await chromium.launch({ executablePath });
+async function launchFor(t: TestContext) {
+  const browser = await launch();
   t.after(() => browser.close());
   return browser;
 }
@@ -63,7 +26,7 @@ export function browserTest(): void {
     });
     const site = createServer((_, response) => response.end("")).listen(node.pagePort, "127.0.0.1");
     t.after(() => site.close().closeAllConnections());
-    const page = await (await launch(t)).newPage();
+    const page = await (await launchFor(t)).newPage();
     const target = JSON.stringify({ url: node.url, token: await node.apiKey("versions"), type });
     const run = async (version: string) => {
       await page.goto(`http://127.0.0.1:${node.pagePort}`);
@@ -85,7 +48,7 @@ export function browserTest(): void {
     await node.call("POST", "schema", await readFile("example/schema.graphql", "utf8"));
     const site = await serveExample(node.url, node.pagePort);
     t.after(site.close);
-    const browser = await launch(t);
+    const browser = await launchFor(t);
     const errors: Error[] = [];
     const open = async (context: BrowserContext) => {
       context.setDefaultTimeout(90_000);

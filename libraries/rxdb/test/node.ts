@@ -10,7 +10,9 @@ import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { promisify } from "node:util";
 
-const PROGRAM = resolve(process.env.DEFRADB ?? "../../defradb-node/target/defradb/bin/defradb");
+export const PROGRAM = resolve(
+  process.env.DEFRADB ?? "../../defradb-node/target/defradb/bin/defradb",
+);
 
 /** Repeats a check until it passes. */
 export async function eventually<T>(check: () => T | Promise<T>): Promise<T> {
@@ -30,7 +32,7 @@ export async function listen(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer();
   const port = await listen(server);
   await once(server.close(), "close");

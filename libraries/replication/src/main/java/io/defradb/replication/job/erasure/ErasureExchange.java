@@ -1,5 +1,5 @@
 package io.defradb.replication.job.erasure;
-
+import io.defradb.replication.protocol.subdag.SubDags;
 import io.defradb.crypto.Signer;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
@@ -207,7 +207,8 @@ public final class ErasureExchange implements ErasurePeers, ConnectionListener, 
 
   @Override
   public void identified(Connection connection, Set<String> protocols) {
-    if (protocols.contains(RpcServer.PROTOCOL)) {
+    // A browser has no gRPC service, but exchanges histories.
+    if (protocols.contains(RpcServer.PROTOCOL) || protocols.contains(SubDags.PROTOCOL)) {
       announced.remove(connection.remotePeer());
       contacts.identified(connection.remotePeer(), protocols.contains(ErasureRequest.PROTOCOL));
       notices.request(connection.remotePeer());

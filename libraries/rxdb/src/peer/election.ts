@@ -1,0 +1,62 @@
+import { pause } from "./pause.js";
+
+const PING_MS = 2500;
+
+/** A leader that has missed this many pings is frozen. */
+const MISSED_MAX = 4;
+
+/** Chooses the one tab of a database that talks to peers, and replaces it if it is frozen. */
+export class Election {
+  private missed = 0;
+
+  /**
+   * @param lead runs until its signal is aborted
+   * @param ping asks the leader for a message
+   */
+  constructor(
+    private readonly name: string,
+    private readonly lead: (term: AbortSignal) => Promise<void>,
+    private readonly ping: () => void,
+  ) {}
+
+  /** Call it for each message of the leader. */
+  noteLeader(): void {
+    this.missed = 0;
+  }
+
+  async run(stopped: AbortSignal): Promise<void> {
+    let isStealing = false;
+    while (!stopped.aborted) {
+      const term = new AbortController();
+      const signal = AbortSignal.any([term.signal, stopped]);
+      const elected = new AbortController();
+      const isFrozen = this.watch(AbortSignal.any([elected.signal, signal]), term);
+      let leading: Promise<void> | undefined;
+      const options = isStealing ? { steal: true } : { signal };
+      await navigator.locks
+        .request(this.name, options, () => {
+          elected.abort();
+          leading = this.lead(signal);
+          return leading;
+        })
+        .catch(() => {}); // another tab has taken the lock, or this tab has stopped waiting
+      term.abort();
+      isStealing = await isFrozen;
+      await leading;
+    }
+  }
+
+  /** Ends the wait for the lock and returns true if the leader does not respond. */
+  private async watch(ended: AbortSignal, term: AbortController): Promise<boolean> {
+    for (this.missed = 0; this.missed < MISSED_MAX; ) {
+      this.missed++;
+      this.ping();
+      await pause(PING_MS, ended);
+      if (ended.aborted) {
+        return false;
+      }
+    }
+    term.abort();
+    return true;
+  }
+}

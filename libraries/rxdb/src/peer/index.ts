@@ -1,0 +1,107 @@
+import { getAllCollectionDocuments, type RxCollection, type RxDatabase } from "rxdb";
+import type { Member } from "./catalog.js";
+import { UnsupportedError } from "./errors.js";
+import { signerOf } from "./identity.js";
+import { PEER } from "./mirror.js";
+import { parseNodes } from "./network.js";
+import type { Peer, PeerOptions } from "./options.js";
+import { TabPeer } from "./peer.js";
+import { Gates } from "./storage.js";
+import { Store } from "./store.js";
+
+export type {
+  Identity,
+  LinkStatus,
+  Peer,
+  PeerOptions,
+  PeerProblem,
+  PeerState,
+  PeerStatus,
+} from "./options.js";
+export { withDefraDBPeer } from "./storage.js";
+
+const OPTIONS = ["database", "nodes", "browsers", "identity", "iceServers"];
+
+/** The features that users may expect behind an option. */
+const UNSUPPORTED: [RegExp, string][] = [
+  [/fleet|join/i, "fleets"],
+  [/filter|where|selector/i, "filters"],
+  [/polic|token/i, "policies and logins"],
+  [/encrypt/i, "encrypted documents"],
+  [/lens/i, "lenses"],
+];
+
+const running = new WeakSet<RxDatabase>();
+
+/**
+ * Starts the peer of a database in this tab, and returns without waiting for the network. Call it
+ * once, after the collections were added.
+ */
+export async function startDefraDBPeer(options: PeerOptions): Promise<Peer> {
+  requireKnown(options);
+  const nodes = parseNodes(options.nodes);
+  if (options.identity !== undefined) {
+    signerOf(options.identity);
+  }
+  if (globalThis.navigator?.locks === undefined) {
+    throw new Error("a peer needs a browser, and a page from HTTPS or the loopback address");
+  }
+  const database: RxDatabase = options.database;
+  const members = await membersOf(database);
+  if (running.has(database)) {
+    throw new Error("the database has a peer in this tab; to start another, open it again");
+  }
+  running.add(database);
+  let peer: TabPeer | undefined;
+  try {
+    const store = await Store.open(database.name, () => void peer?.lose());
+    const started = new TabPeer(store, members, nodes, options);
+    peer = started;
+    for (const owner of [database, ...members.map(({ collection }) => collection)]) {
+      owner.onClose.push(() => started.stop());
+    }
+    await started.start();
+    return started;
+  } catch (error) {
+    running.delete(database);
+    throw error;
+  }
+}
+
+function requireKnown(options: PeerOptions): void {
+  for (const name of Object.keys(options).filter((it) => !OPTIONS.includes(it))) {
+    const feature = UNSUPPORTED.find(([pattern]) => pattern.test(name))?.[1];
+    throw feature
+      ? new UnsupportedError(feature, name)
+      : new Error(`${name}: unknown option; a peer has ${OPTIONS.join(", ")}`);
+  }
+}
+
+async function membersOf(database: RxDatabase): Promise<Member[]> {
+  const gates: unknown = database?.storage && Reflect.get(database.storage, PEER);
+  if (!(gates instanceof Gates)) {
+    throw new Error("the storage of the database must be wrapped by withDefraDBPeer");
+  }
+  const known = await getAllCollectionDocuments(database.internalStore);
+  if (known.some(({ data }) => data.name === "defradb_sync")) {
+    throw new Error("the database was used in the client mode; a peer needs another name");
+  }
+  const entries = Object.entries(gates.types);
+  if (entries.length === 0 || new Set(Object.values(gates.types)).size < entries.length) {
+    throw new Error("withDefraDBPeer must name at least one collection, each with its own type");
+  }
+  return entries.map(([name, typeName]) => {
+    const collection: RxCollection | undefined = database.collections[name];
+    if (collection === undefined) {
+      throw new Error(`${name}: add the collection before the peer is started`);
+    }
+    const { encrypted, keyCompression, version } = collection.schema.jsonSchema;
+    if (encrypted?.length || keyCompression) {
+      throw new Error(`${name}: fields that RxDB encrypts or compresses cannot be synced`);
+    }
+    if (known.some(({ data }) => data.name === name && data.version < version)) {
+      throw new Error(`${name}: finish the migration before the peer is started`);
+    }
+    return { typeName, collection, gate: gates.of(collection) };
+  });
+}

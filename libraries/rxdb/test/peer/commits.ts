@@ -1,0 +1,222 @@
+import assert from "node:assert/strict";
+import { it } from "node:test";
+import { eventually } from "../node.js";
+import { world } from "./world.js";
+
+const { node } = world;
+
+async function nodeIdentity() {
+  const exported = Buffer.from(await node.run("keyring", "export", "node-identity-key"), "hex");
+  return { PrivateKey: exported.subarray(-32).toString("hex") };
+}
+
+export function commitTests(): void {
+  it("makes the same commits as a node that has the same key", async () => {
+    const type = await world.addType(
+      'generation: Int note: String @default(string: "none") at: DateTime',
+    );
+    const properties = { note: { type: "string" }, at: { type: "string" } };
+    const tab = await world.join(type, { identity: await nodeIdentity(), properties });
+    await tab.goOffline();
+
+    await tab.insert({ id: "a", title: "Tea", at: "2027-01-02T03:04:05.600Z" });
+    await tab.insert({ id: "b", votes: 20 });
+    await tab.patch("b", { title: "Rice" });
+    await tab.remove("a");
+    const again = await tab.insert({ id: "a", title: "Green tea" });
+    for (const mutation of [
+      `create_${type}(input: {id: "a", title: "Tea", at: "2027-01-02T03:04:05.6Z"})`,
+      `create_${type}(input: {id: "b", votes: 20})`,
+      `update_${type}(filter: {id: {_eq: "b"}}, input: {title: "Rice"})`,
+      `delete_${type}(filter: {id: {_eq: "a"}})`,
+      `create_${type}(input: {id: "a", title: "Green tea"})`,
+    ]) {
+      await node.query(`mutation { ${mutation} { id } }`);
+    }
+
+    assert.equal(await tab.digest(), await node.digest(type));
+    assert.equal(again.note, "none");
+    await tab.awaitStatus({ unconfirmed: 5, pending: 3 });
+    await tab.goOnline();
+    assert.deepEqual(await world.converged(type, tab), [
+      { id: "a", title: "Green tea", votes: 0 },
+      { id: "b", title: "Rice", votes: 20 },
+    ]);
+  });
+
+  it("creates documents of a type without a key", async () => {
+    const type = await world.addType("", "", "");
+    const tab = await world.join(type, { identity: await nodeIdentity(), primaryKey: "docID" });
+    await tab.goOffline();
+    const create = () => tab.run((app) => app.peer.create(app.items, { id: "a", votes: 2 }));
+
+    const docID = await create();
+    const [created] = await node.query(
+      `mutation { create_${type}(input: {id: "a", votes: 2}) { _docID } }`,
+    );
+
+    assert.deepEqual([docID, await tab.heads(docID)], [created._docID, await node.heads(docID)]);
+    assert.deepEqual(await tab.all(), [{ docID, id: "a", votes: 2 }]);
+    await assert.rejects(create, /exists/);
+    await assert.rejects(tab.insert({ docID: "mine" }), /use peer.create/);
+  });
+
+  it("stores each value exactly, or rejects the write", async () => {
+    const type = await world.addType(
+      "big: Int single: Float32 at: DateTime blob: Blob json: JSON raw: JSON list: [Int] " +
+        'price: String @decimal up: Int @crdt(type: pcounter) code: String @logical(type: "varchar(2)")',
+    );
+    const text = { type: "string" };
+    const properties = {
+      ...{ big: text, at: text, blob: text, raw: text, price: text, code: text, json: {} },
+      ...{ single: { type: "number" }, up: { type: "integer" }, list: { type: "array" } },
+    };
+    const [ann, bob] = [
+      await world.join(type, { properties }),
+      await world.join(type, { properties }),
+    ];
+    const values = {
+      ...{
+        id: "ü😀",
+        big: "-9223372036854775808",
+        single: 0.1,
+        at: "2027-01-02T03:04:05.123456789+05:30",
+      },
+      ...{
+        blob: "00Ff",
+        json: { b: [1, 2.5, null], aa: "x" },
+        raw: '{"__proto__":1}',
+        list: [1, null],
+        price: "12.50",
+      },
+    };
+
+    const { docID } = await ann.insert(values);
+    const invalid = {
+      ...{
+        big: "9223372036854775808",
+        single: 0.123456789012,
+        at: "2027-02-30T00:00:00Z",
+        blob: "xy",
+      },
+      ...{
+        raw: "[12345678901234567891]",
+        list: ["1"],
+        price: "1,5",
+        up: -1,
+        code: "abc",
+        title: "\ud800",
+      },
+    };
+    for (const [name, value] of Object.entries(invalid)) {
+      await assert.rejects(
+        ann.patch(values.id, { [name]: value }),
+        new RegExp(`"message": ?"${name}:`),
+      );
+    }
+
+    await ann.sync();
+    await bob.sync();
+    assert.deepEqual(
+      await bob.run(async (app) => JSON.stringify(await app.all())).then(JSON.parse),
+      [{ ...values, docID, votes: 0, up: 0 }],
+    );
+    assert.deepEqual(await node.query(`{ ${type} { single at json list price } }`), [
+      { single: 0.1, at: values.at, json: values.json, list: values.list, price: values.price },
+    ]);
+  });
+
+  it("reports the writes that lose a merge to their author", async () => {
+    const type = await world.addType();
+    const [ann, bob] = [await world.join(type), await world.join(type)];
+    await ann.insert({ id: "a", title: "old" });
+    await ann.insert({ id: "b", title: "old" });
+    await world.converged(type, ann, bob);
+    await ann.goOffline();
+
+    await ann.patch("a", { title: "ann" });
+    await ann.patch("b", { title: "kept?" });
+    await ann.vote("a");
+    await bob.patch("a", { title: "bob" });
+    await bob.vote("a");
+    await bob.remove("b");
+    await bob.sync();
+    await ann.goOnline();
+
+    assert.deepEqual(await world.converged(type, ann, bob), [{ id: "a", title: "bob", votes: 2 }]);
+    const problems = (await ann.problems()).map((it) => [
+      it.key,
+      it.kind,
+      it.mine?.title,
+      it.theirs?.title,
+    ]);
+    assert.deepEqual(problems.sort(), [
+      ["a", "conflict", "ann", "bob"],
+      ["b", "conflict", "kept?", undefined],
+    ]);
+    assert.deepEqual(await bob.problems(), []);
+  });
+
+  it("keeps unconfirmed commits in a migration, and shows a field that has arrived before its type", async () => {
+    const type = await world.addType();
+    const tab = await world.join(type);
+    await tab.insert({ id: "a", votes: 1 });
+    await tab.sync();
+    await node.run(
+      "client",
+      "schema",
+      "add",
+      "--extend",
+      `type ${type} { id: String @key likes: Float @crdt(type: pncounter) }`,
+    );
+    await node.query(`mutation { update_${type}(input: {likes: 0.5}) { id } }`);
+    await tab.sync();
+    await tab.goOffline();
+    await tab.vote("a");
+
+    Object.assign(tab.settings, { version: 1, properties: { likes: { type: "number" } } });
+    await tab.load();
+
+    assert.deepEqual(
+      (await tab.all()).map(({ votes, likes }) => [votes, likes]),
+      [[2, 0.5]],
+    );
+    await tab.goOnline();
+    assert.deepEqual(await world.converged(type, tab), [{ id: "a", title: null, votes: 2 }]);
+  });
+
+  it("commits the documents that RxDB had before the first peer", async () => {
+    const type = await world.addType();
+    const tab = await (await world.newTab(type)).load(true);
+    await tab.insert({ id: "a", title: "Tea", votes: 3 });
+
+    await tab.load();
+
+    await tab.sync();
+    assert.deepEqual(await world.converged(type, tab), [{ id: "a", title: "Tea", votes: 3 }]);
+    assert.deepEqual(await tab.problems(), []);
+  });
+
+  it("counts each increment of two tabs once", async () => {
+    const type = await world.addType();
+    const first = await world.join(type);
+    await first.insert({ id: "a" });
+    const second = await first.another();
+
+    await Promise.all(
+      [first, second].map((tab) =>
+        tab.run(async (app) => {
+          for (let count = 0; count < 25; count++) {
+            await app.vote("a");
+          }
+        }),
+      ),
+    );
+
+    assert.equal(second.id, first.id);
+    await eventually(second.sync);
+    assert.deepEqual(await world.converged(type, first, second), [
+      { id: "a", title: null, votes: 50 },
+    ]);
+  });
+}

@@ -1,0 +1,130 @@
+import assert from "node:assert/strict";
+import { readFile } from "node:fs/promises";
+import { it } from "node:test";
+import { serveExample } from "../../example/server.js";
+import { add, awaitStatus, shown, task } from "../chromium.js";
+import { eventually, freePort } from "../node.js";
+import { type Tab, world } from "./world.js";
+
+const { node } = world;
+const SEED = Number(process.env.SEED ?? 1);
+const STEPS = Number(process.env.STEPS ?? 120);
+
+/** Returns a function that draws the integers below a bound. */
+function generator(seed: number) {
+  let state = seed;
+  return (bound: number) => {
+    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
+    return Math.floor((state / 2 ** 32) * bound);
+  };
+}
+
+export function meshTests(): void {
+  it("passes a commit through a neighbour, with its author's signature", async () => {
+    const type = await world.addType();
+    const identity = JSON.parse(await node.run("identity", "new"));
+    const [ann, bob] = [await world.join(type, { identity }), await world.join(type)];
+    await world.connect(ann, bob);
+    await ann.goOffline();
+
+    const { docID } = await ann.insert({ id: "a", title: "Tea" });
+
+    await world.converged(type, bob);
+    const cid = await eventually(async () => (await node.heads(`${docID}`))[0] ?? assert.fail());
+    await node.call(
+      "GET",
+      `block/verify-signature?cid=${cid}&public-key=${identity.PublicKey}&type=secp256k1`,
+    );
+    assert.equal(await ann.run((app) => app.peer.did), identity.DID);
+    await ann.awaitStatus({ unconfirmed: 1 });
+  });
+
+  it(`converges among three browsers and a node, with seed ${SEED}`, async () => {
+    const random = generator(SEED);
+    const type = await world.addType("generation: Int");
+    const tabs = [await world.join(type), await world.join(type), await world.join(type)];
+    await world.connect(...tabs);
+    await tabs[0]?.insert({ id: "total" });
+    await world.converged(type, ...tabs);
+    let total = 0;
+
+    for (let step = 0; step < STEPS; step++) {
+      const tab = tabs[random(3)] as Tab;
+      const [choice, id, title] = [random(20), `key-${random(6)}`, `title-${random(3)}`];
+      const exists = (await tab.all()).some((it) => it.id === id);
+      if (choice === 0) {
+        await tab.load();
+      } else if (choice < 3) {
+        tab.cable.plug(!tab.cable.isPlugged);
+      } else if (choice < 5) {
+        await tab.allow(tabs.filter(() => random(3) > 0));
+      } else if (choice < 7) {
+        await node.query(
+          `mutation { update_${type}(input: {votes: 1, title: "${title}"}) { id } }`,
+        );
+        total++;
+      } else if (choice < 10) {
+        await tab.vote("total");
+        total++;
+      } else {
+        const edit =
+          choice < 12
+            ? () => tab.remove(id)
+            : choice < 15
+              ? () => tab.vote(id)
+              : () => tab.patch(id, { title });
+        // A commit that arrives meanwhile can create or delete the document.
+        await (exists ? edit() : tab.insert({ id, title, votes: choice % 3 })).catch(
+          ({ message }) => assert.match(message, /CONFLICT|QU10|deleted/),
+        );
+      }
+    }
+    for (const tab of tabs) {
+      await tab.goOnline();
+    }
+
+    const rows = await world.converged(type, ...tabs);
+    assert.equal(rows.find(({ id }) => id === "total")?.votes, total);
+    for (const { _docID } of await node.query(`{ ${type}(showDeleted: true) { _docID } }`)) {
+      const heads = await Promise.all([node, ...tabs].map((it) => it.heads(_docID)));
+      assert.deepEqual(heads, Array(4).fill(heads[0]));
+    }
+  });
+
+  it("runs the example, in which two browsers go on syncing after the node is killed", async (t) => {
+    await node.call("POST", "schema", await readFile("example/peer.graphql", "utf8"));
+    const site = await serveExample(
+      `/ip4/127.0.0.1/tcp/${node.wsPort}/ws/p2p/${node.id}`,
+      await freePort(),
+    );
+    t.after(site.close);
+    const [ann, bob] = [
+      await (await world.newContext()).newPage(),
+      await (await world.newContext()).newPage(),
+    ];
+    await Promise.all([ann, bob].map((page) => page.goto(site.url)));
+    await Promise.all(
+      [ann, bob].map((page) => awaitStatus(page, "node live, browsers 1, unconfirmed 0")),
+    );
+
+    await node.kill();
+    await add(ann, "Buy tea");
+    await task(bob, "Buy tea").getByTitle("Vote").click();
+    await task(ann, "Buy tea").getByTitle("Vote").click();
+
+    const expected = [{ title: "Buy tea", done: false, votes: 2 }];
+    await eventually(async () =>
+      assert.deepEqual([await shown(ann), await shown(bob)], [expected, expected]),
+    );
+    await awaitStatus(ann, "node offline, browsers 1, unconfirmed 2");
+    await node.start();
+    await Promise.all(
+      [ann, bob].map((page) => awaitStatus(page, "node live, browsers 1, unconfirmed 0")),
+    );
+    assert.deepEqual(await node.query("{ Task { title votes } }"), [
+      { title: "Buy tea", votes: 2 },
+    ]);
+    await bob.reload();
+    await awaitStatus(bob, "node live, browsers 1, unconfirmed 0");
+  });
+}

@@ -1,0 +1,112 @@
+// The application that the tests of the peer load into Chromium.
+import { type Peer, type PeerOptions, startDefraDBPeer, withDefraDBPeer } from "defradb-rxdb/peer";
+import { addRxPlugin, createRxDatabase, type RxCollection, type RxDatabase } from "rxdb";
+import { RxDBMigrationSchemaPlugin } from "rxdb/plugins/migration-schema";
+import { getRxStorageDexie } from "rxdb/plugins/storage-dexie";
+import { wrappedValidateAjvStorage } from "rxdb/plugins/validate-ajv";
+import { BehaviorSubject, firstValueFrom } from "rxjs";
+
+addRxPlugin(RxDBMigrationSchemaPlugin);
+
+export interface Settings extends Omit<PeerOptions, "database" | "browsers"> {
+  type: string;
+  browsers?: string[];
+  /** Replaces or adds properties of the RxDB schema. */
+  properties?: object;
+  primaryKey?: string;
+  version?: number;
+}
+
+type Values = Record<string, unknown>;
+
+export class App {
+  peer!: Peer;
+  database!: RxDatabase;
+  items!: RxCollection<Values>;
+  readonly browsers = new BehaviorSubject<string[]>([]);
+
+  /** @param isPlain opens the database without a peer */
+  async open(settings: Settings, isPlain = false): Promise<void> {
+    const {
+      type,
+      browsers = [],
+      properties,
+      primaryKey = "id",
+      version = 0,
+      ...options
+    } = settings;
+    const dexie = getRxStorageDexie();
+    const storage = isPlain ? dexie : withDefraDBPeer(dexie, { items: type });
+    this.database = await createRxDatabase({
+      name: "test",
+      storage: wrappedValidateAjvStorage({ storage }),
+    });
+    const schema = {
+      version,
+      type: "object",
+      primaryKey,
+      required: [primaryKey],
+      properties: {
+        id: { type: "string", maxLength: 100 },
+        docID: { type: "string", maxLength: 100 },
+        title: { type: "string" },
+        votes: { type: "integer" },
+        ...properties,
+      },
+    };
+    const migrate = (old: Values) => ({ ...old, votes: -1 });
+    const migrationStrategies = version === 0 ? undefined : { 1: migrate };
+    this.items = (await this.database.addCollections({ items: { schema, migrationStrategies } }))
+      .items as never;
+    this.browsers.next(browsers);
+    if (!isPlain) {
+      this.peer = await startDefraDBPeer({
+        ...options,
+        database: this.database,
+        browsers: this.browsers,
+      });
+    }
+  }
+
+  status() {
+    return firstValueFrom(this.peer.status$);
+  }
+
+  problems() {
+    return firstValueFrom(this.peer.problems$);
+  }
+
+  async all(): Promise<Values[]> {
+    return (await this.items.find({ sort: [{ id: "asc" }] }).exec()).map((it) => it.toJSON());
+  }
+
+  async insert(values: Values): Promise<Values> {
+    return (await this.items.insert(values)).toJSON();
+  }
+
+  async patch(id: string, values: Values): Promise<void> {
+    await (await this.items.findOne(id).exec(true)).incrementalPatch(values);
+  }
+
+  async vote(id: string, amount = 1): Promise<void> {
+    const item = await this.items.findOne(id).exec(true);
+    await item.incrementalModify((it) => ({ ...it, votes: Number(it.votes ?? 0) + amount }));
+  }
+
+  async remove(id: string): Promise<void> {
+    await (await this.items.findOne(id).exec(true)).incrementalRemove();
+  }
+
+  async fill(count: number, prefix = "item"): Promise<void> {
+    const items = Array.from({ length: count }, (_, n) => ({
+      id: `${prefix}-${n}`,
+      title: `Title ${n}`,
+    }));
+    const { error } = await this.items.bulkInsert(items);
+    if (error.length > 0) {
+      throw new Error(JSON.stringify(error[0]));
+    }
+  }
+}
+
+Object.assign(globalThis, { app: new App() });
