@@ -58,8 +58,13 @@ export class Writer {
     return this;
   }
 
+  cid(cid: string): this {
+    this.parts.push(CID.parse(cid).bytes);
+    return this;
+  }
+
   cids(cids: string[]): this {
-    return this.list(cids, (cid) => this.parts.push(CID.parse(cid).bytes));
+    return this.list(cids, (cid) => this.cid(cid));
   }
 
   finish(): Uint8Array {
@@ -106,8 +111,12 @@ export class Reader {
     return items;
   }
 
+  cid(): string {
+    return CID.decode(this.take(CID_BYTES)).toString();
+  }
+
   cids(): string[] {
-    return this.list(() => CID.decode(this.take(CID_BYTES)).toString());
+    return this.list(() => this.cid());
   }
 
   private take(count: number): Uint8Array {

@@ -1,12 +1,15 @@
 import type { Connection, Stream } from "@libp2p/interface";
 import { type Block, type Blocks, below, cidOf, decodeBlock, isCommit } from "./block.js";
 import { Reader, Writer } from "./bytes.js";
-import { Request, ROOTS_MAX, SUB_DAG } from "./messages.js";
+import { BLOCK_PARTS, Request, ROOTS_MAX, SUB_DAG } from "./messages.js";
 import { breathe } from "./pause.js";
 import type { Store } from "./store.js";
-import { exchange, messages } from "./stream.js";
+import { exchange, messages, readToEnd } from "./stream.js";
 
 export const DOWNLOAD_BYTES_MAX = 128 << 20;
+
+const BLOCK_BYTES_MAX = 4 << 20;
+const PARTS_AT_ONCE = 8;
 
 /** The missing blocks below some commits, as far as a peer has them. */
 export class Download {
@@ -16,14 +19,16 @@ export class Download {
   /** The received blocks that are well-formed commits. */
   readonly commits = new Map<string, Block>();
 
-  /** Whether blocks are missing because of {@link DOWNLOAD_BYTES_MAX}. */
-  isTruncated = false;
-
   private readonly wanted = new Set<string>();
   private unchecked: string[] = [];
   private bytes = 0;
 
   constructor(private readonly store: Store) {}
+
+  /** Whether blocks are missing because of {@link DOWNLOAD_BYTES_MAX}. */
+  get isTruncated(): boolean {
+    return this.wanted.size > 0 && this.bytes > DOWNLOAD_BYTES_MAX;
+  }
 
   /** @param known commits that this browser has, with everything below them */
   async run(connection: Connection, commits: string[], known: string[]): Promise<void> {
@@ -38,13 +43,26 @@ export class Download {
       const framed = new Writer().bytes(request.finish()).finish();
       const before = this.raw.size;
       await exchange(connection, SUB_DAG, framed, (stream) => this.read(stream));
-      if (connection.status !== "open") {
-        throw new Error("the connection has ended");
-      }
-      for (const absent of this.raw.size === before ? roots : []) {
-        this.wanted.delete(absent);
+      // A node leaves the large blocks out of a history.
+      const rest = this.raw.size === before ? roots : [];
+      while (rest.length > 0 && !this.isTruncated) {
+        await Promise.all(
+          rest.splice(0, PARTS_AT_ONCE).map((cid) => this.fetchAlone(connection, cid)),
+        );
+        await this.dropStored();
       }
     }
+  }
+
+  private async fetchAlone(connection: Connection, cid: string): Promise<void> {
+    const request = new Writer().cid(cid).number(0).number(BLOCK_BYTES_MAX).finish();
+    const response = await exchange(connection, BLOCK_PARTS, request, readToEnd);
+    const block = response.slice(4);
+    if (response.length < 4 || new DataView(response.buffer).getUint32(0) !== block.length) {
+      throw new Error("the peer has sent an incomplete block");
+    }
+    this.add(block);
+    this.wanted.delete(cid); // the peer lacks it, unless it has just arrived
   }
 
   /** Ends early, because a peer that lacks the known commits sends whole histories. */
@@ -55,7 +73,7 @@ export class Download {
       }
       await this.dropStored();
       await breathe();
-      this.isTruncated = this.wanted.size > 0 && this.bytes > DOWNLOAD_BYTES_MAX;
+
       if (this.wanted.size === 0 || this.isTruncated) {
         return;
       }

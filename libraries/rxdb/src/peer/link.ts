@@ -1,4 +1,5 @@
 import type { Connection } from "@libp2p/interface";
+import { Audit } from "./audit.js";
 import { compareBytes, Reader, textOf, utf8 } from "./bytes.js";
 import type { Catalog } from "./catalog.js";
 import { messageOf, UnsupportedError } from "./errors.js";
@@ -42,6 +43,7 @@ export class Link {
 
   private readonly receiver: Receiver;
   private readonly sender: Sender | undefined;
+  private readonly audit: Audit | undefined;
   private readonly stopped = new AbortController();
   private interrupt = new AbortController();
   private requests: ((error?: string) => void)[] = [];
@@ -61,6 +63,7 @@ export class Link {
     this.status = { id, isNode, state: "connecting" };
     this.receiver = new Receiver(replica, id, isNode);
     this.sender = isNode ? new Sender(replica, this.receiver, id) : undefined;
+    this.audit = isNode ? new Audit(replica, id) : undefined;
   }
 
   /** Starts a round at once. Resolves with its error, or with undefined. */
@@ -124,7 +127,18 @@ export class Link {
     for (const mirror of this.isNode ? this.catalog.mirrors : []) {
       await mirror.removeStrays();
     }
-    await this.sender?.send(connection, this.catalog.mirrors, pull, isRequested);
+    const { mirrors } = this.catalog;
+    const send = () => this.sender?.send(connection, mirrors, pull, isRequested);
+    await send();
+    if (
+      await this.audit?.run(
+        connection,
+        mirrors.map(({ type }) => type),
+        isNew || isRequested,
+      )
+    ) {
+      await send();
+    }
     this.prepared = connection;
     this.failures = 0;
     this.publish("live", error);
@@ -216,7 +230,7 @@ export class Link {
       await this.readTypes(connection);
     }
     if (this.isNode && (isFirstContact || page.start === Start.NEW_LOG)) {
-      await this.replica.rewrite((it) => !it.owed.includes(this.id) && it.owed.push(this.id) > 0);
+      await this.replica.owe(this.id, () => true);
     }
     for (const [index, { isAccepted, isListed, error, chains }] of page.parts.entries()) {
       const mirror = this.catalog.mirrors[index] as Mirror;

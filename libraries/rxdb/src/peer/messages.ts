@@ -4,12 +4,20 @@ import { docIDOf, uuidOf } from "./value.js";
 /** The protocols of Java nodes, which `docs/formats` describes. */
 export const PULL = "/defradb-jvm/pull/1.0.0";
 export const SUB_DAG = "/defradb-jvm/sub-dag/1.0.0";
+export const BLOCK_PARTS = "/defradb-jvm/block-parts/1.0.0";
 export const HEAD_EXCHANGE = "/defradb-jvm/head-exchange/1.1.0";
 export const SCHEMA = "/defradb-jvm/schema/1.0.0";
 export const FLEET = "/defradb-jvm/fleet/hello/1.0.0";
 
 /** The first byte of each request. */
-export const Request = { CHANGES: 1, HEADS: 2, BLOCKS: 1, OFFER: 2, INQUIRY: 4 } as const;
+export const Request = {
+  CHANGES: 1,
+  HEADS: 2,
+  BLOCKS: 1,
+  COMPARISON: 1,
+  OFFER: 2,
+  INQUIRY: 4,
+} as const;
 
 /** Where a page of changes begins. */
 export const Start = { RESUMED: 0, NEW_SELECTION: 1, NEW_LOG: 2 } as const;
@@ -87,6 +95,17 @@ export function offerRequest(collectionId: string, chains: Chain[]): Uint8Array 
   return writeChains(new Writer().number(Request.OFFER).text(collectionId), chains).finish();
 }
 
+/** Compares the whole range of DocIDs. */
+export function comparisonRequest(collectionId: string, fingerprint: Uint8Array): Uint8Array {
+  const out = new Writer().number(Request.COMPARISON).text(collectionId).number(1);
+  return out.bytes(new Uint8Array(16)).bytes(new Uint8Array()).bytes(fingerprint).finish();
+}
+
+export function isEqualResult(message: Uint8Array): boolean {
+  const from = new Reader(message);
+  return from.number() === 1 && from.number() === 0;
+}
+
 export function inquiryRequest(collectionId: string, chains: Chain[]): Uint8Array {
   const out = new Writer().number(Request.INQUIRY).text(collectionId).text(ALL).number(false);
   return writeChains(out, chains).finish();
@@ -95,15 +114,16 @@ export function inquiryRequest(collectionId: string, chains: Chain[]): Uint8Arra
 /** What a node has of the named commits of a document. */
 export type Holding = "all" | "some" | "erased";
 
-export function readHoldings(message: Uint8Array): Holding[] {
+/** Also returns whether the node has ever removed documents of the collection without a marker. */
+export function readHoldings(message: Uint8Array) {
   const from = new Reader(message);
   const status = from.number();
   if (status !== 0) {
     throw new Error(status === 1 ? "the node does not exchange the collection" : from.text());
   }
   const skip = (count: number) => Array.from({ length: count }, () => from.number());
-  skip(3);
-  return from.list(() => {
+  const hasRemoved = skip(3)[2] !== 0;
+  const holdings = from.list((): Holding => {
     if (from.number() === 1) {
       return "all";
     }
@@ -112,4 +132,5 @@ export function readHoldings(message: Uint8Array): Holding[] {
     skip(4);
     return presence === 3 ? "erased" : holding === 0 ? "all" : "some";
   });
+  return { holdings, hasRemoved };
 }

@@ -11,12 +11,15 @@ import { type Multiaddr, multiaddr } from "@multiformats/multiaddr";
 import { createLibp2p } from "libp2p";
 import { messageOf, UnsupportedError } from "./errors.js";
 import type { Route } from "./link.js";
-import { FLEET, HEAD_EXCHANGE, PULL, SUB_DAG } from "./messages.js";
+import { BLOCK_PARTS, FLEET, HEAD_EXCHANGE, PULL, SUB_DAG } from "./messages.js";
 import type { Server } from "./server.js";
 
 const DIAL_MS = 20_000;
 const HOP = "/libp2p/circuit/relay/0.2.0/hop";
 const BROWSERS_MAX = 64;
+
+/** A node requests up to 64 parts of blocks at a time. */
+const STREAMS_MAX = 128;
 
 /** The part of js-libp2p's relay transport that reserves a slot at a named relay. */
 interface Reservations {
@@ -74,8 +77,11 @@ export class Network {
     const libp2p = await network.create(peerKey, iceServers);
     network.libp2p = libp2p;
     const serve = (protocol: string, respond: (stream: Stream) => Promise<void>) =>
-      libp2p.handle(protocol, (stream) => respond(stream).catch((error) => stream.abort(error)));
+      libp2p.handle(protocol, (stream) => respond(stream).catch((error) => stream.abort(error)), {
+        maxInboundStreams: STREAMS_MAX,
+      });
     await serve(PULL, (stream) => server.pull(stream));
+    await serve(BLOCK_PARTS, (stream) => server.part(stream));
     await serve(SUB_DAG, (stream) => server.blocks(stream));
     libp2p.addEventListener("connection:open", ({ detail }) => {
       if (detail.direct && detail.direction === "inbound") {

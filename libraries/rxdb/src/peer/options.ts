@@ -55,8 +55,9 @@ export interface PeerProblem extends Omit<Problem, "kind" | "base" | "code"> {
    * - `rejected`: a node does not accept a document's commits, or a document has got none.
    * - `skipped`: a document or its latest commits cannot be shown here.
    * - `evicted`: the browser has removed stored commits.
+   * - `removed`: a node has removed documents that it had confirmed.
    */
-  kind: "conflict" | "rejected" | "skipped" | "evicted";
+  kind: "conflict" | "rejected" | "skipped" | "evicted" | "removed";
 }
 
 /** The peer of a database, as one tab sees it. */

@@ -1,5 +1,6 @@
 import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import { peerIdFromPrivateKey } from "@libp2p/peer-id";
+import { bytesToHex } from "@noble/hashes/utils.js";
 import type { RxCollection } from "rxdb";
 import { BehaviorSubject, distinctUntilChanged, filter, type Observable, of, Subject } from "rxjs";
 import { isEqual, type Values } from "../values.js";
@@ -19,7 +20,7 @@ import type {
   PeerStatus,
 } from "./options.js";
 import { pause } from "./pause.js";
-import { Replica } from "./replica.js";
+import { hashOfSum, Replica } from "./replica.js";
 import { recorderOf } from "./storage.js";
 import type { Store } from "./store.js";
 
@@ -139,7 +140,8 @@ export class TabPeer implements Peer {
   }
 
   async digest(collection: RxCollection): Promise<string> {
-    return this.context.replica.digest((await this.recorderOf(collection)).mirror.type);
+    const { type } = (await this.recorderOf(collection)).mirror;
+    return bytesToHex(hashOfSum(type.id, await this.context.replica.sumOfHeads(type)));
   }
 
   async heads(docID: string): Promise<string[]> {

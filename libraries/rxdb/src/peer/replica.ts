@@ -83,8 +83,15 @@ export class Replica {
     }
   }
 
-  /** Returns the digest of a collection, as `docs/formats/head-exchange.md` defines it. */
-  async digest(type: Type): Promise<string> {
+  /** Notes that a node may lack the selected documents. */
+  owe(node: string, isSelected: (document: StoredDocument) => boolean): Promise<void> {
+    return this.rewrite(
+      (it) => isSelected(it) && !it.owed.includes(node) && it.owed.push(node) > 0,
+    );
+  }
+
+  /** Returns the number of documents and the sum of their hashes, as text. */
+  async sumOfHeads(type: Type): Promise<string> {
     const hashes = new Map<string, bigint>();
     for await (const page of this.store.pages()) {
       for (const { docID, heads } of page.filter((it) => it.collectionId === type.id)) {
@@ -93,8 +100,13 @@ export class Replica {
       }
     }
     const sum = [...hashes.values()].reduce((one, other) => one + other, 0n);
-    return bytesToHex(sha256(utf8(`${type.id} ${hashes.size} ${sum.toString(16)}`)));
+    return `${hashes.size} ${sum.toString(16)}`;
   }
+}
+
+/** Returns a digest as `docs/formats/head-exchange.md` defines it. */
+export function hashOfSum(collectionId: string, sum: string): Uint8Array {
+  return sha256(utf8(`${collectionId} ${sum}`));
 }
 
 export function newDocument(type: Type, docID: string): StoredDocument {

@@ -92,7 +92,7 @@ export class Sender {
       return;
     }
     const chains = open.map(chainOf);
-    const holdings = readHoldings(
+    const { holdings } = readHoldings(
       await exchange(connection, HEAD_EXCHANGE, inquiryRequest(type.id, chains), readToEnd),
     );
     const problems: PeerProblem[] = [];

@@ -1,7 +1,7 @@
 import type { Stream } from "@libp2p/interface";
 import { filter, type Observable } from "rxjs";
 import { below, isCommit, readBlock } from "./block.js";
-import { Reader, textOf, utf8, Writer } from "./bytes.js";
+import { join, Reader, textOf, utf8, Writer } from "./bytes.js";
 import type { Catalog } from "./catalog.js";
 import { cidsOf } from "./document.js";
 import {
@@ -25,7 +25,7 @@ const MESSAGE_BYTES = 64 << 10;
 const READ_BLOCKS = 256;
 
 /** A peer requests the rest again. */
-const RESPONSE_BLOCKS_MAX = 100_000;
+const RESPONSE_BLOCKS_MAX = 500_000;
 
 export function chainOf({ docID, heads }: StoredDocument): Chain {
   return { docID, heads: cidsOf(heads) };
@@ -107,6 +107,17 @@ export class Server {
         chains: documents.filter((it) => listed[index] && it.collectionId === id).map(chainOf),
       })),
     };
+  }
+
+  /** Serves a request for a part of one block, which follows the length of the whole block. */
+  async part(stream: Stream): Promise<void> {
+    const request = new Reader(await readToEnd(stream));
+    const [block = new Uint8Array()] = await this.store.blocks([request.cid()]);
+    const [offset, count] = [request.number(), request.number()];
+    const length = new Uint8Array(4);
+    new DataView(length.buffer).setUint32(0, block.length);
+    await send(stream, join([length, block.subarray(offset, offset + count)]));
+    await closeWrite(stream);
   }
 
   /** Serves a request for the blocks below some commits, level by level. */

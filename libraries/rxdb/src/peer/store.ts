@@ -59,7 +59,6 @@ type Names = ["settings", "blocks", "problems", "documents"];
 type Transaction = IDBPTransaction<Schema, Names, "readwrite">;
 
 const COOKIE_SECONDS = 400 * 86_400;
-const REWRITE_PAGE = 1000;
 
 /** Another tab has changed a document since it was read. Nothing was stored. */
 export class ConcurrentChangeError extends Error {}
@@ -67,7 +66,7 @@ export class ConcurrentChangeError extends Error {}
 /** The commits and documents of a peer in IndexedDB. `docs/formats/browser.md` has the layout. */
 export class Store {
   private constructor(
-    private readonly name: string,
+    private readonly cookie: string,
     private readonly database: IDBPDatabase<Schema>,
     readonly self: Self,
   ) {}
@@ -95,25 +94,29 @@ export class Store {
       },
       terminated: onLost,
     });
-    const store = new Store(name, database, (await database.get("settings", "self")) as Self);
+    const store = new Store(
+      cookieOf(databaseName),
+      database,
+      (await database.get("settings", "self")) as Self,
+    );
     await store.reportEviction();
     return store;
   }
 
   static remove(databaseName: string): Promise<void> {
-    setCookie(nameOf(databaseName), "");
+    setCookie(cookieOf(databaseName), "");
     return deleteDB(nameOf(databaseName));
   }
 
   /** An eviction removes all databases of a site, so only a cookie can tell of unconfirmed writes. */
   private async reportEviction(): Promise<void> {
     const cookies = globalThis.document?.cookie.split("; ") ?? [];
-    const cookie = cookies.find((it) => it.startsWith(`${this.name}=`));
-    const [epoch, count] = cookie?.slice(this.name.length + 1).split(".") ?? [];
+    const cookie = cookies.find((it) => it.startsWith(`${this.cookie}=`));
+    const [epoch, count] = cookie?.slice(this.cookie.length + 1).split(".") ?? [];
     if (epoch !== undefined && epoch !== this.self.epoch) {
       const message = `the browser has removed the storage, with ${count} writes that no node had confirmed`;
       await this.save([], [problemOf({ id: `evicted/${epoch}`, kind: "evicted", message })]);
-      setCookie(this.name, "");
+      setCookie(this.cookie, "");
     }
   }
 
@@ -167,11 +170,11 @@ export class Store {
   }
 
   /** Returns all documents. A document that changes meanwhile is returned again. */
-  async *pages(): AsyncGenerator<StoredDocument[]> {
-    let page = await this.changedAfter(0, REWRITE_PAGE);
+  async *pages(size = 1000): AsyncGenerator<StoredDocument[]> {
+    let page = await this.changedAfter(0, size);
     while (page.length > 0) {
       yield page;
-      page = await this.changedAfter(page.at(-1)?.seq as number, REWRITE_PAGE);
+      page = await this.changedAfter(page.at(-1)?.seq as number, size);
     }
   }
 
@@ -229,7 +232,7 @@ export class Store {
       return [totals.unconfirmed, next.unconfirmed];
     });
     if (after !== before) {
-      setCookie(this.name, after === 0 ? "" : `${this.self.epoch}.${after}`);
+      setCookie(this.cookie, after === 0 ? "" : `${this.self.epoch}.${after}`);
     }
   }
 
@@ -254,6 +257,11 @@ export class Store {
 
 function nameOf(databaseName: string): string {
   return `defradb-peer-${encodeURIComponent(databaseName)}`;
+}
+
+/** The sites on all ports of a host share their cookies. */
+function cookieOf(databaseName: string): string {
+  return `${nameOf(databaseName)}-${location.port}`;
 }
 
 /** Sets a cookie, or removes it if the value is empty. A worker has no cookies. */

@@ -86,7 +86,12 @@ export class View {
     const values: Values = {};
     for (const field of this.layout.fieldsWith()) {
       const { name } = field;
-      if (before ? isSameValue(before[name], after[name]) : after[name] === undefined) {
+      // An upsert need not repeat the generation.
+      const isOptional = !before || (name === GENERATION && hasGenerations(this.type));
+      if (
+        (isOptional && after[name] === undefined) ||
+        (before && isSameValue(before[name], after[name]))
+      ) {
         continue;
       }
       const kind = elementKind(this.type.fields.get(name) as FieldType);

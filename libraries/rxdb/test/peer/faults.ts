@@ -131,6 +131,18 @@ export function faultTests(): void {
     assert.equal((await world.converged(type, ann, bob)).length, 600);
   });
 
+  it("gives a truncated node its documents back", async () => {
+    const type = await world.addType();
+    const tab = await world.join(type);
+    await tab.run((app) => app.fill(2));
+    await tab.sync();
+
+    await node.run("client", "collection", "truncate", "--name", type);
+    await tab.sync();
+
+    assert.equal((await node.query(`{ ${type} { id } }`)).length, 2);
+  });
+
   it("gives a restored node its lost commits back", async () => {
     const type = await world.addType();
     const tab = await world.join(type);

@@ -27,9 +27,8 @@ export function meshTests(): void {
     await world.connect(ann, bob);
     await ann.goOffline();
 
-    const { docID } = await ann.insert({ id: "a", title: "Tea" });
+    const { docID } = await ann.insert({ id: "a", title: "Tea".repeat(1_000_000) });
 
-    await world.converged(type, bob);
     const cid = await eventually(async () => (await node.heads(`${docID}`))[0] ?? assert.fail());
     await node.call(
       "GET",
@@ -37,6 +36,7 @@ export function meshTests(): void {
     );
     assert.equal(await ann.run((app) => app.peer.did), identity.DID);
     await ann.awaitStatus({ unconfirmed: 1 });
+    await world.converged(type, bob, await world.join(type));
   });
 
   it(`converges among three browsers and a node, with seed ${SEED}`, async () => {
