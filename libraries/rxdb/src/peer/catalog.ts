@@ -1,8 +1,10 @@
 import type { RxCollection } from "rxdb";
+import { isEqual } from "../values.js";
 import { messageOf } from "./errors.js";
 import type { Signer } from "./identity.js";
 import { Mirror } from "./mirror.js";
 import { Recorder } from "./recorder.js";
+import { Relations } from "./relations.js";
 import { noteKey, type Replica } from "./replica.js";
 import type { Gate } from "./storage.js";
 import { parseTypes, type Type } from "./type.js";
@@ -19,7 +21,8 @@ export class Catalog {
   /** The collections that are bound: none or all. */
   mirrors: Mirror[] = [];
 
-  private bound: string | undefined;
+  /** The responses of a node from which the types were taken. */
+  private bound: string[] | undefined;
   private queue: Promise<unknown> = Promise.resolve();
   private isClosed = false;
 
@@ -33,18 +36,28 @@ export class Catalog {
     return this.members.map(({ typeName }) => typeName);
   }
 
+  /** Is equal in the tabs that sync the same types. Another version of the application may not. */
+  get group(): string {
+    return this.names.sort().join();
+  }
+
   /** Binds the collections to the stored types, unless these are missing or older than the schemas. */
   load(): Promise<void> {
     return this.inTurn(async () => {
-      const text = await this.replica.store.setting<string>("types");
-      const mirrors = text === undefined || text === this.bound ? undefined : this.tryMirrors(text);
-      return mirrors && this.bind(text as string, mirrors);
+      const { store } = this.replica;
+      const texts = await Promise.all(
+        this.names.map((name) => store.setting<string>(`type/${name}`)),
+      );
+      const mirrors = isEqual(texts, this.bound) ? undefined : this.tryMirrors(texts);
+      return mirrors && this.bind(texts as string[], mirrors);
     });
   }
 
-  private tryMirrors(text: string): Mirror[] | undefined {
+  private tryMirrors(texts: (string | undefined)[]): Mirror[] | undefined {
     try {
-      return this.mirrorsOf(parseTypes(text, this.names));
+      return this.mirrorsOf(
+        this.names.flatMap((name, index) => parseTypes(texts[index] ?? "", [name])),
+      );
     } catch {
       return undefined; // the next response of a node reports the cause
     }
@@ -53,7 +66,8 @@ export class Catalog {
   /** Takes the types that a node has sent. Throws if they cannot be used. */
   update(text: string): Promise<void> {
     return this.inTurn(async () => {
-      if (text === this.bound) {
+      const texts = this.names.map(() => text);
+      if (isEqual(texts, this.bound)) {
         return;
       }
       const types = parseTypes(text, this.names);
@@ -74,8 +88,8 @@ export class Catalog {
         known[type.name] = [id, type.key.join()];
       }
       await store.putSetting("collections", known);
-      await store.putSetting("types", text);
-      await this.bind(text, mirrors);
+      await Promise.all(this.names.map((name) => store.putSetting(`type/${name}`, text)));
+      await this.bind(texts, mirrors);
       this.replica.saved$.next(true);
     });
   }
@@ -101,13 +115,19 @@ export class Catalog {
     );
   }
 
-  private async bind(text: string, mirrors: Mirror[]): Promise<void> {
-    const recorders = mirrors.map((mirror) => new Recorder(this.replica, mirror, this.signer));
+  private async bind(texts: string[], mirrors: Mirror[]): Promise<void> {
+    const { replica, signer } = this;
+    const relations = new Relations(
+      replica,
+      mirrors.map(({ type }) => type),
+      signer,
+    );
+    const recorders = mirrors.map((mirror) => new Recorder(replica, mirror, signer, relations));
     for (const recorder of recorders) {
-      await recorder.mirror.open((documents) => recorder.adopt(documents));
+      await recorder.open();
     }
     this.mirrors = mirrors;
-    this.bound = text;
+    this.bound = texts;
     for (const [index, { gate }] of this.isClosed ? [] : this.members.entries()) {
       gate.next(recorders[index]);
     }

@@ -2,9 +2,10 @@ import { getAllCollectionDocuments, type RxCollection, type RxDatabase } from "r
 import type { Member } from "./catalog.js";
 import { UnsupportedError } from "./errors.js";
 import { signerOf } from "./identity.js";
-import { PEER } from "./mirror.js";
+import { PEER } from "./mark.js";
 import { parseNodes } from "./network.js";
 import type { Peer, PeerOptions } from "./options.js";
+import { pause } from "./pause.js";
 import { TabPeer } from "./peer.js";
 import { Gates } from "./storage.js";
 import { Store } from "./store.js";
@@ -31,6 +32,8 @@ const UNSUPPORTED: [RegExp, string][] = [
   [/lens/i, "lenses"],
 ];
 
+const MIGRATION_MS = 15_000;
+
 const running = new WeakSet<RxDatabase>();
 
 /**
@@ -48,6 +51,7 @@ export async function startDefraDBPeer(options: PeerOptions): Promise<Peer> {
   }
   const database: RxDatabase = options.database;
   const members = await membersOf(database);
+  await requireMigrated(database, members);
   if (running.has(database)) {
     throw new Error("the database has a peer in this tab; to start another, open it again");
   }
@@ -65,6 +69,24 @@ export async function startDefraDBPeer(options: PeerOptions): Promise<Peer> {
   } catch (error) {
     running.delete(database);
     throw error;
+  }
+}
+
+/** After a rollback of the application, RxDB returns a collection before its migration has ended. */
+async function requireMigrated(database: RxDatabase, members: Member[]): Promise<void> {
+  const timeout = AbortSignal.timeout(MIGRATION_MS);
+  while (true) {
+    const known = await getAllCollectionDocuments(database.internalStore);
+    const old = members.find(({ collection: { name, schema } }) =>
+      known.some(({ data }) => data.name === name && data.version < schema.version),
+    );
+    if (old === undefined) {
+      return;
+    }
+    if (timeout.aborted) {
+      throw new Error(`${old.collection.name}: finish the migration before the peer is started`);
+    }
+    await pause(100, timeout);
   }
 }
 
@@ -95,12 +117,12 @@ async function membersOf(database: RxDatabase): Promise<Member[]> {
     if (collection === undefined) {
       throw new Error(`${name}: add the collection before the peer is started`);
     }
-    const { encrypted, keyCompression, version } = collection.schema.jsonSchema;
+    const { attachments, encrypted, keyCompression } = collection.schema.jsonSchema;
     if (encrypted?.length || keyCompression) {
       throw new Error(`${name}: fields that RxDB encrypts or compresses cannot be synced`);
     }
-    if (known.some(({ data }) => data.name === name && data.version < version)) {
-      throw new Error(`${name}: finish the migration before the peer is started`);
+    if (attachments !== undefined) {
+      throw new Error(`${name}: attachments cannot be synced; use a Blob field`);
     }
     return { typeName, collection, gate: gates.of(collection) };
   });

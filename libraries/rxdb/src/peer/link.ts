@@ -101,9 +101,8 @@ export class Link {
       try {
         connection = await this.route.connect(this.stopped.signal);
         await this.round(connection, requests.length > 0);
-        const refusals = this.sender?.refusals;
         for (const done of requests.splice(0)) {
-          done(refusals ? `the node has not accepted ${refusals} documents` : undefined);
+          done(this.sender?.fault);
         }
         await this.follow(connection);
       } catch (cause) {
@@ -125,7 +124,7 @@ export class Link {
       await pull();
     }
     for (const mirror of this.isNode ? this.catalog.mirrors : []) {
-      await mirror.removeStrays();
+      await mirror.removeEvicted();
     }
     const { mirrors } = this.catalog;
     const send = () => this.sender?.send(connection, mirrors, pull, isRequested);
@@ -141,7 +140,7 @@ export class Link {
     }
     this.prepared = connection;
     this.failures = 0;
-    this.publish("live", error);
+    this.publish("live", error ?? this.sender?.fault);
   }
 
   /** Waits for the peer's next changes, or for an interrupt. */
@@ -204,7 +203,7 @@ export class Link {
   /** Receives the changes after the stored position. Only the first request waits for changes. */
   private async pull(connection: Connection, waitMs = 0, signal?: AbortSignal): Promise<void> {
     const { store } = this.replica;
-    const setting = `position/${this.id}`;
+    const setting = `position/${this.id}/${this.catalog.group}`;
     let position = await store.setting<Uint8Array>(setting);
     const ids = this.catalog.mirrors.map(({ type }) => type.id);
     for (let isFirst = true, isMore = true; isMore; isFirst = false) {
@@ -230,7 +229,8 @@ export class Link {
       await this.readTypes(connection);
     }
     if (this.isNode && (isFirstContact || page.start === Start.NEW_LOG)) {
-      await this.replica.owe(this.id, () => true);
+      const ids = this.catalog.mirrors.map(({ type }) => type.id);
+      await this.replica.owe(this.id, ({ collectionId }) => ids.includes(collectionId));
     }
     for (const [index, { isAccepted, isListed, error, chains }] of page.parts.entries()) {
       const mirror = this.catalog.mirrors[index] as Mirror;

@@ -4,29 +4,35 @@ import {
   getChangedDocumentsSince,
   now,
   type RxCollection,
+  type RxStorageDefaultCheckpoint,
 } from "rxdb";
 import { DOC_ID } from "../local.js";
 import type { Instance, Stored } from "../storage.js";
 import { changedFields, isSameDocument, pick, type Values } from "../values.js";
 import { messageOf } from "./errors.js";
+import { markOf, PEER, type Writer, writerOf } from "./mark.js";
 import { type PeerProblem, problemOf } from "./options.js";
+import { breathe } from "./pause.js";
 import type { Replica } from "./replica.js";
-import type { StoredDocument } from "./store.js";
+import type { Change, StoredDocument } from "./store.js";
 import type { Type } from "./type.js";
 import { View } from "./view.js";
-
-/** Names the peer's own writes, and the property of `_meta` that has the epoch of the store. */
-export const PEER = "defradbPeer";
 
 const PAGE = 500;
 const ATTEMPTS_MAX = 100;
 
+/** The time that a tab may take from stamping a write to storing it. */
+const WRITE_DELAY_MAX_MS = 60_000;
+
 /** How far an RxDB collection shows the store. */
 interface Progress {
+  collectionId: string;
   fingerprint: string;
   seq: number;
+  /** The time of the last write in RxDB that was checked for its writer. */
+  lwt: number;
   /** Whether it may have documents from before the store was created. */
-  hasStrays: boolean;
+  hasEvicted: boolean;
 }
 
 /** A primary key in RxDB and in the store. */
@@ -47,6 +53,10 @@ export interface Slot {
 export class Mirror {
   readonly view: View;
   private progress: Progress;
+  private checkpoint: RxStorageDefaultCheckpoint = { id: "", lwt: 0 };
+
+  /** Makes the commits of a document that was inserted without the peer. */
+  private adopt!: (slot: Slot) => Promise<Change>;
 
   /** Throws if the two schemas do not fit. */
   constructor(
@@ -55,7 +65,8 @@ export class Mirror {
     readonly type: Type,
   ) {
     this.view = new View(collection, type);
-    this.progress = { fingerprint: this.view.fingerprint, seq: 0, hasStrays: false };
+    const { fingerprint } = this.view;
+    this.progress = { collectionId: type.id, fingerprint, seq: 0, lwt: 0, hasEvicted: false };
   }
 
   private get setting(): string {
@@ -66,44 +77,60 @@ export class Mirror {
     return this.collection.storageInstance.originalStorageInstance;
   }
 
-  /**
-   * Reads the progress.
-   *
-   * @param adopt commits the documents that RxDB had before any peer was started
-   */
-  async open(adopt: (documents: Stored[]) => Promise<void>): Promise<void> {
+  /** Reads the progress. Throws if the collection shows another type. */
+  async open(adopt: Mirror["adopt"]): Promise<void> {
+    this.adopt = adopt;
     const stored = await this.replica.store.setting<Progress>(this.setting);
     const isEmpty = (await getChangedDocumentsSince(this.instance, 1)).documents.length === 0;
-    const { fingerprint } = this.view;
-    const seq = stored?.fingerprint === fingerprint && !isEmpty ? stored.seq : 0;
-    this.progress = { fingerprint, seq, hasStrays: stored?.hasStrays ?? !isEmpty };
-    for await (const page of stored === undefined ? this.strays() : []) {
-      await adopt(page.filter((it) => it._meta[PEER] === undefined));
+    const last = isEmpty ? undefined : stored;
+    if (last !== undefined && last.collectionId !== this.type.id) {
+      throw new Error(
+        `${this.collection.name} has the documents of another type than ${this.type.name}; use a collection with another name`,
+      );
     }
-    await this.replica.store.putSetting(this.setting, this.progress);
+    const seq = last?.fingerprint === this.view.fingerprint ? last.seq : 0;
+    const lwt = last?.lwt ?? 0;
+    this.checkpoint = { id: "", lwt: Math.max(0, Math.min(lwt, Date.now()) - WRITE_DELAY_MAX_MS) };
+    await this.advance({ seq, lwt, hasEvicted: last?.hasEvicted ?? !isEmpty });
   }
 
-  private async *strays(): AsyncGenerator<Stored[]> {
-    let page = await getChangedDocumentsSince(this.instance, PAGE);
-    while (page.documents.length > 0) {
-      yield page.documents.filter((it) => this.isStray(it));
-      page = await getChangedDocumentsSince(this.instance, PAGE, page.checkpoint);
-    }
+  private advance(progress: Partial<Progress>): Promise<void> {
+    this.progress = { ...this.progress, ...progress };
+    return this.replica.store.putSetting(this.setting, this.progress);
   }
 
-  private isStray(document: Stored | undefined): boolean {
-    const isForeign = document?._meta[PEER] !== this.replica.store.self.epoch;
-    return this.progress.hasStrays && document?._deleted === false && isForeign;
+  private writerOf(document: Stored | undefined): Writer {
+    return writerOf(this.replica.store.self.epoch, document);
+  }
+
+  /** Shows the documents of a writer again that RxDB has after a checkpoint, and returns its end. */
+  private async replace(writer: Writer, after: RxStorageDefaultCheckpoint) {
+    for (let checkpoint = after; ; ) {
+      const page = await getChangedDocumentsSince(this.instance, PAGE, checkpoint);
+      if (page.documents.length === 0) {
+        return checkpoint;
+      }
+      const ids = page.documents
+        .filter((it) => this.writerOf(it) === writer)
+        .map((it) => this.idOf(it));
+      await this.replica.transact(() => this.show(ids));
+      checkpoint = page.checkpoint;
+    }
   }
 
   /** Turns the documents without commits into problems. Call it after a node has listed all. */
-  async removeStrays(): Promise<void> {
-    if (this.progress.hasStrays) {
-      for await (const page of this.strays()) {
-        await this.replica.transact(() => this.show(page.map((it) => this.idOf(it))));
-      }
-      this.progress = { ...this.progress, hasStrays: false };
-      await this.replica.store.putSetting(this.setting, this.progress);
+  async removeEvicted(): Promise<void> {
+    if (this.progress.hasEvicted) {
+      await this.replace("evicted", { id: "", lwt: 0 });
+      await this.advance({ hasEvicted: false });
+    }
+  }
+
+  /** Commits the documents that were inserted without the peer, and reports other such writes. */
+  async checkWriters(): Promise<void> {
+    this.checkpoint = await this.replace("other", this.checkpoint);
+    if (this.checkpoint.lwt > this.progress.lwt) {
+      await this.advance({ lwt: this.checkpoint.lwt });
     }
   }
 
@@ -132,8 +159,7 @@ export class Mirror {
       (it) => [it.docID, lacksKey(it) ? "the key is empty" : undefined] as const,
     );
     await this.report(this.view.isByDocID ? [] : faults);
-    this.progress = { ...this.progress, seq: last.seq };
-    await store.putSetting(this.setting, this.progress);
+    await this.advance({ seq: last.seq });
     return true;
   }
 
@@ -174,7 +200,8 @@ export class Mirror {
 
   /** Returns whether RxDB has what it must show. */
   isCurrent({ shown, values }: Slot): boolean {
-    return !this.isStray(shown) && isSameDocument(this.valuesOf(shown), values);
+    const isMarked = this.writerOf(shown) === "peer" || shown?._deleted === true;
+    return isMarked && isSameDocument(this.valuesOf(shown), values);
   }
 
   private valuesOf(shown: Stored | undefined): Values | null {
@@ -189,13 +216,14 @@ export class Mirror {
       if (attempt === ATTEMPTS_MAX) {
         throw new Error(`${this.type.name}: a document is written too often to be shown`);
       }
-      const slots = (await this.read(open)).map((it) =>
+      const adopted = await this.adoptAll(await this.read(open));
+      const slots = adopted.slots.map((it) =>
         invalid.has(it.id) ? { ...it, values: null, fault: invalid.get(it.id) } : it,
       );
       await this.report(slots.map(({ id, fault }) => [id, fault] as const));
       await this.replica.save(
         [],
-        slots.flatMap((slot) => this.lossOf(slot)),
+        slots.flatMap((slot) => this.lossOf(slot, adopted.refusals.get(slot.id))),
       );
       const rows = slots.filter((it) => !this.isCurrent(it)).map((it) => this.rowOf(it));
       const write = () => this.instance.bulkWrite(rows, PEER);
@@ -230,21 +258,49 @@ export class Mirror {
     );
   }
 
-  /** Keeps the values of a document whose commits are gone, unless a peer has brought them back. */
-  private lossOf({ id: key, shown, values: theirs }: Slot): PeerProblem[] {
+  /** Returns the slots after their adoption, and why some documents have got no commits. */
+  private async adoptAll(slots: Slot[]) {
+    const refusals = new Map<string, string>();
+    const changes: Change[] = [];
+    for (const slot of slots) {
+      if (slot.shown?._deleted === false && !(PEER in slot.shown._meta) && !slot.holder) {
+        await this.adopt(slot).then(
+          (change) => changes.push(change),
+          (error) => refusals.set(slot.id, messageOf(error)),
+        );
+        await breathe();
+      }
+    }
+    await this.replica.save(changes);
+    return {
+      refusals,
+      slots: changes.length > 0 ? await this.read(slots.map(({ id }) => id)) : slots,
+    };
+  }
+
+  /** Keeps the values in RxDB that no commit has. */
+  private lossOf(
+    { id: key, shown, values: theirs }: Slot,
+    refusal: string | undefined,
+  ): PeerProblem[] {
+    const writer = this.writerOf(shown);
     const mine = this.valuesOf(shown);
+    // A document that was inserted without the peer lacks its defaults and its DocID.
     const isUnset = (name: string) =>
-      shown?._meta[PEER] === undefined && mine?.[name] === undefined;
-    const fields = this.isStray(shown)
-      ? changedFields(mine, theirs).filter((it) => !isUnset(it))
-      : [];
+      mine !== null && !(name in mine) && !(PEER in (shown?._meta ?? {}));
+    const fields =
+      writer === "peer" ? [] : changedFields(mine, theirs).filter((it) => !isUnset(it));
     if (fields.length === 0) {
       return [];
     }
+    const kind = writer === "other" ? "rejected" : "evicted";
+    const message =
+      writer === "other"
+        ? `the document was written without the peer, and has no commit: ${refusal ?? "write it again"}`
+        : "the commits of these values are not in the browser's storage";
     const { name: collection } = this.type;
-    const message = "the commits of these values are not in the browser's storage";
-    const id = `evicted/${collection}/${key}`;
-    return [problemOf({ id, kind: "evicted", collection, key, fields, mine, theirs, message })];
+    const id = `${kind}/${collection}/${key}/${shown?._rev}`;
+    return [problemOf({ id, kind, collection, key, fields, mine, theirs, message })];
   }
 
   private rowOf({ id, shown: previous, values }: Slot): BulkWriteRow<Values> {
@@ -260,7 +316,7 @@ export class Mirror {
 
   /** Returns a document with the internal properties of `base`, and the mark of this store. */
   documentOf({ _attachments, _rev, _meta, _deleted }: Stored, values: Values): Stored {
-    const meta = { ..._meta, [PEER]: this.replica.store.self.epoch };
+    const meta = { ..._meta, [PEER]: markOf(this.replica.store.self.epoch, _meta) };
     return { ...values, _attachments, _rev, _deleted, _meta: meta };
   }
 

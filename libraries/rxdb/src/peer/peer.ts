@@ -86,9 +86,14 @@ export class TabPeer implements Peer {
       changed$: this.changed,
     };
     this.channel = new BroadcastChannel(name);
-    this.channel.onmessage = ({ data }) => this.handle(data);
+    this.channel.onmessage = ({ data }) => {
+      // The tabs that sync other types have a leader of their own.
+      if (data.type === "saved" || data.group === this.context.catalog.group) {
+        this.handle(data);
+      }
+    };
     this.election = new Election(
-      name,
+      `${name}/${this.context.catalog.group}`,
       (term) => this.lead(term),
       () => this.post({ type: "ping" }),
     );
@@ -122,6 +127,7 @@ export class TabPeer implements Peer {
   }
 
   async sync(): Promise<void> {
+    await this.refresh();
     this.requireRunning();
     const error = await new Promise<string | undefined>((resolve) => {
       const id = crypto.randomUUID();
@@ -222,7 +228,7 @@ export class TabPeer implements Peer {
   /** Sends a message to all tabs, including this one. */
   private post(message: Message): void {
     if (!this.stopped.signal.aborted) {
-      this.channel.postMessage(message);
+      this.channel.postMessage({ ...message, group: this.context.catalog.group });
       this.handle(message);
     }
   }
@@ -286,6 +292,7 @@ export class TabPeer implements Peer {
       await this.publish();
       await catalog.load();
       for (const mirror of catalog.mirrors) {
+        await mirror.checkWriters();
         await mirror.catchUp();
       }
       this.faults.storage = undefined;

@@ -1,12 +1,12 @@
 import type { BulkWriteRow, RxStorageWriteError } from "rxdb";
 import { DOC_ID } from "../local.js";
 import type { Instance, Stored } from "../storage.js";
-import { pick, type Values } from "../values.js";
+import type { Values } from "../values.js";
 import { messageOf } from "./errors.js";
 import type { Signer } from "./identity.js";
 import type { Mirror, Slot } from "./mirror.js";
-import { problemOf } from "./options.js";
 import { breathe } from "./pause.js";
+import type { Relations } from "./relations.js";
 import type { Replica } from "./replica.js";
 import type { Change } from "./store.js";
 import { Writes } from "./writes.js";
@@ -38,6 +38,7 @@ export class Recorder {
     private readonly replica: Replica,
     readonly mirror: Mirror,
     signer: Signer,
+    private readonly relations: Relations,
   ) {
     this.writes = new Writes(replica, mirror.type, signer);
   }
@@ -83,7 +84,7 @@ export class Recorder {
         }
         await breathe();
       }
-      await this.replica.save(changes);
+      await this.replica.save(await this.relations.moved(changes));
       // RxDB returns these documents, which have the defaults and the DocID. The writes have
       // succeeded by now. If RxDB fails to store them, the mirror does so later.
       const committed = [...accepted.values()].map(([row, document]) =>
@@ -121,7 +122,7 @@ export class Recorder {
     return Object.keys(changes).length > 0 ? this.writes.update(slot.holder, changes) : undefined;
   }
 
-  private insert({ candidates, holder }: Slot, written: Stored): Promise<Change> {
+  private async insert({ candidates, holder }: Slot, written: Stored): Promise<Change> {
     const { view } = this.mirror;
     if (view.isByDocID) {
       throw new Error(`the primary key ${DOC_ID} is derived from the values: use peer.create`);
@@ -145,33 +146,15 @@ export class Recorder {
     return this.replica.transact(async () => {
       const change = await this.writes.create(view.written(undefined, values));
       view.show(change.document); // throws if a required field is missing
-      await this.replica.save([change]);
+      await this.replica.save(await this.relations.moved([change]));
       await this.mirror.show(view.idsOf(change.document)).catch(() => {}); // it is shown later
       return change.document.docID;
     });
   }
 
-  /** Commits documents that were written before the first peer was started. */
-  adopt(documents: Stored[]): Promise<void> {
-    const { mirror } = this;
-    return this.replica.transact(async () => {
-      const changes = [];
-      const problems = [];
-      for (const slot of await mirror.read(documents.map((it) => mirror.idOf(it)))) {
-        const shown = slot.shown as Stored;
-        try {
-          changes.push(...(slot.holder ? [] : [await this.insert(slot, shown)]));
-        } catch (error) {
-          const [collection, key] = [mirror.type.name, slot.id];
-          const mine = pick(shown, mirror.view.fieldNames);
-          const id = `rejected/${collection}/${key}`;
-          problems.push(
-            problemOf({ id, kind: "rejected", collection, key, mine, message: messageOf(error) }),
-          );
-        }
-        await breathe();
-      }
-      await this.replica.save(changes, problems);
-    });
+  /** Reads the progress of the collection, and commits the documents that have no commits. */
+  async open(): Promise<void> {
+    await this.mirror.open((slot) => this.insert(slot, slot.shown as Stored));
+    await this.mirror.checkWriters();
   }
 }

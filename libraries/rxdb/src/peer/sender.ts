@@ -26,15 +26,22 @@ export class Sender {
   /** The documents that the node has not taken, with their positions at that time. */
   private readonly refused = new Map<string, { seq: number; failures: number; due: number }>();
 
+  private unsynced = 0;
+
   constructor(
     private readonly replica: Replica,
     private readonly receiver: Receiver,
     private readonly node: string,
   ) {}
 
-  /** Returns the number of documents that the node has not taken. */
-  get refusals(): number {
-    return this.refused.size;
+  /** Returns why the last round has left documents undelivered. */
+  get fault(): string | undefined {
+    if (this.refused.size > 0) {
+      return `the node has not accepted ${this.refused.size} documents`;
+    }
+    return this.unsynced > 0
+      ? `${this.unsynced} documents with unconfirmed writes belong to types that this version of the application does not sync`
+      : undefined;
   }
 
   /** Returns the time until a refused document is offered again. */
@@ -59,8 +66,14 @@ export class Sender {
     for (const docID of [...this.refused.keys()].filter((it) => !isOwed.has(it))) {
       this.refused.delete(docID);
     }
+    const isSynced = (it: StoredDocument) =>
+      mirrors.some(({ type }) => type.id === it.collectionId);
+    this.unsynced = 0;
     for (let from = 0; from < owed.length; from += DOCUMENTS_MAX) {
       const page = await this.replica.store.documents(owed.slice(from, from + DOCUMENTS_MAX));
+      this.unsynced += (page as StoredDocument[]).filter(
+        (it) => it.unconfirmed > 0 && !isSynced(it),
+      ).length;
       const due = (page as StoredDocument[]).filter(({ docID, seq }) => {
         const last = this.refused.get(docID);
         return isUrgent || last === undefined || last.seq !== seq || last.due <= performance.now();

@@ -1,12 +1,13 @@
 import {
+  addRxPlugin,
   getPrimaryFieldOfPrimaryKey,
-  INTERNAL_STORAGE_NAME,
   type RxCollection,
+  type RxPlugin,
   type RxStorage,
 } from "rxdb";
 import { BehaviorSubject, filter, firstValueFrom, throwError, timeout } from "rxjs";
 import type { Instance } from "../storage.js";
-import { PEER } from "./mirror.js";
+import { PEER } from "./mark.js";
 import { type Recorder, rejection } from "./recorder.js";
 import { Store } from "./store.js";
 
@@ -15,6 +16,13 @@ const READY_MS = 15_000;
 
 /** The context in which RxDB's migration copies documents. */
 const MIGRATION = "replication-master-write";
+
+/** Removes the commits and keys with their database, whichever storage the application names. */
+const REMOVAL_PLUGIN: RxPlugin = {
+  name: "defradb-peer-removal",
+  rxdb: true,
+  hooks: { postRemoveRxDatabase: { after: ({ databaseName }) => Store.remove(databaseName) } },
+};
 
 /** What a write to a collection does: it waits while this is undefined, and fails with an error. */
 export type Gate = BehaviorSubject<Recorder | Error | undefined>;
@@ -59,19 +67,16 @@ export function withDefraDBPeer<Internals, Options>(
   storage: RxStorage<Internals, Options>,
   types: Record<string, string>,
 ): RxStorage<Internals, Options> {
+  addRxPlugin(REMOVAL_PLUGIN);
   const gates = new Gates(types);
   const wrapped: RxStorage<Internals, Options> = {
     ...storage,
     async createStorageInstance(parameters) {
-      const { databaseName, collectionName } = parameters;
       const instance = await storage.createStorageInstance(parameters);
-      if (Object.hasOwn(types, collectionName)) {
+      if (Object.hasOwn(types, parameters.collectionName)) {
         const gate: Gate = new BehaviorSubject<Recorder | Error | undefined>(undefined);
         intercept(instance as unknown as Instance, gate);
         gates.byInstance.set(instance, gate);
-      } else if (collectionName === INTERNAL_STORAGE_NAME) {
-        const remove = instance.remove.bind(instance);
-        instance.remove = () => Store.remove(databaseName).then(remove);
       }
       return instance;
     },

@@ -29,6 +29,8 @@ export interface Change {
   document: StoredDocument;
   blocks?: Blocks;
   knownTo?: string;
+  /** The DocID of the deleted document whose key a new document has. */
+  predecessor?: string;
 }
 
 /** The values that a store gets when it is created. */
@@ -142,7 +144,11 @@ export class Store {
       const settings = transaction.objectStore("settings");
       const totals = (await settings.get("totals")) as Totals;
       const added = nodes.filter((node) => !totals.nodes.includes(node));
-      await Promise.all(added.map((node) => settings.delete(`position/${node}`)));
+      await Promise.all(
+        added.map((node) =>
+          settings.delete(IDBKeyRange.bound(`position/${node}/`, `position/${node}/~`)),
+        ),
+      );
       await settings.put({ ...totals, nodes }, "totals");
     });
   }

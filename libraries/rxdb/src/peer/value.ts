@@ -131,7 +131,7 @@ function shortestSingle(value: number): number | undefined {
   return undefined;
 }
 
-function canonicalTime(text: string): string | undefined {
+export function canonicalTime(text: string): string | undefined {
   const [, seconds = "", fraction = "", offset = ""] = TIME.exec(text) ?? [];
   const isOnCalendar = new Date(`${seconds}Z`).toJSON()?.startsWith(seconds);
   const digits = fraction.replace(/0+$/, "");

@@ -8,7 +8,7 @@ import { valuesOf } from "./document.js";
 import { dataOf, keyOf } from "./replica.js";
 import type { StoredDocument } from "./store.js";
 import { type FieldType, GENERATION, hasGenerations, Kind, type Type } from "./type.js";
-import { decodeValue, elementKind, toCbor } from "./value.js";
+import { canonicalTime, decodeValue, elementKind, toCbor } from "./value.js";
 
 /** Matches the strings of JSON text, and the integers between them. */
 const JSON_INTEGERS = /"(?:[^"\\]|\\.)*"|[\d.]+[eE][+-]?\d+|\d*\.\d+|(\d{16,})/g;
@@ -77,7 +77,13 @@ export class View {
   /** Returns the properties that RxDB shows of a document. Throws if they would not be exact. */
   show(document: StoredDocument): Values {
     const { docID } = document;
-    const { version } = this.layout.decode(docID, valuesOf(document, this.type, this.fieldNames));
+    const values = valuesOf(document, this.type, this.fieldNames);
+    for (const name of this.fieldNames.filter(
+      (it) => this.type.fields.get(it)?.kind === Kind.DATE_TIME,
+    )) {
+      values[name] &&= withMilliseconds(values[name] as string);
+    }
+    const { version } = this.layout.decode(docID, values);
     return this.hasDocID ? { ...version.values, [DOC_ID]: docID } : version.values;
   }
 
@@ -101,12 +107,31 @@ export class View {
       if (kind === Kind.JSON && text === after[name]) {
         requireDoubles(name, text);
       }
+      if (kind === Kind.DATE_TIME && typeof after[name] === "string") {
+        requireShownTime(name, after[name]);
+      }
       values[name] = kind === Kind.INT ? parseIntegers(text) : JSON.parse(text);
       if (field.isCounter && before && Number(values[name]) === 0) {
         delete values[name];
       }
     }
     return values;
+  }
+}
+
+/** RxDB compares times as text, so they need the three digits that `toISOString` writes. */
+function withMilliseconds(time: string): string {
+  return time.replace(
+    /(?<=T\d\d:\d\d:\d\d)(?:\.(\d+))?/,
+    (_, digits = "") => `.${digits.padEnd(3, "0")}`,
+  );
+}
+
+/** A query for the written text would not find a time that is shown in another form. */
+function requireShownTime(name: string, time: string): void {
+  const shown = withMilliseconds(canonicalTime(time) ?? "");
+  if (shown !== time) {
+    throw new Error(`${name}: write the time as ${shown ? `"${shown}"` : "toISOString does"}`);
   }
 }
 

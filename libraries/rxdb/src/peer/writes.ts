@@ -55,7 +55,11 @@ export class Writes {
       identity = identify(type, values, ++generation);
     }
     const document = newDocument(type, identity.docID);
-    return this.commit(document, values, (it) => it.create(document, values, identity.content));
+    const change = await this.commit(document, values, (it) =>
+      it.create(document, values, identity.content),
+    );
+    const predecessor = generation > 0 ? identify(type, values, generation - 1).docID : undefined;
+    return { ...change, predecessor };
   }
 
   /** Writes registers, and adds amounts to counters. Throws if a value is invalid. */

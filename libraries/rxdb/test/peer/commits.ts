@@ -19,7 +19,7 @@ export function commitTests(): void {
     const tab = await world.join(type, { identity: await nodeIdentity(), properties });
     await tab.goOffline();
 
-    await tab.insert({ id: "a", title: "Tea", at: "2027-01-02T03:04:05.600Z" });
+    const first = await tab.insert({ id: "a", title: "Tea", at: "2027-01-02T03:04:05.600Z" });
     await tab.insert({ id: "b", votes: 20 });
     await tab.patch("b", { title: "Rice" });
     await tab.remove("a");
@@ -35,7 +35,8 @@ export function commitTests(): void {
     }
 
     assert.equal(await tab.digest(), await node.digest(type));
-    assert.equal(again.note, "none");
+    assert.deepEqual([again.note, first.at], ["none", "2027-01-02T03:04:05.600Z"]);
+    await assert.rejects(tab.patch("b", { at: "2027-01-02T03:04:05Z" }), /05.000Z/);
     await tab.awaitStatus({ unconfirmed: 5, pending: 3 });
     await tab.goOnline();
     assert.deepEqual(await world.converged(type, tab), [
@@ -185,16 +186,87 @@ export function commitTests(): void {
     assert.deepEqual(await world.converged(type, tab), [{ id: "a", title: null, votes: 2 }]);
   });
 
-  it("commits the documents that RxDB had before the first peer", async () => {
+  it("commits the inserts of a version without the peer, and reports its other writes", async () => {
     const type = await world.addType();
     const tab = await (await world.newTab(type)).load(true);
     await tab.insert({ id: "a", title: "Tea", votes: 3 });
+    await tab.insert({ id: "b" });
+    await tab.insert({ id: "invalid", title: "\ud800" });
+    await (await tab.load()).sync();
 
+    const old = await tab.another({}, true);
+    await old.patch("a", { title: "Rice" });
+    await old.remove("b");
+    await old.insert({ id: "c" });
+    await tab.sync();
+
+    assert.deepEqual(await world.converged(type, tab), [
+      { id: "a", title: "Tea", votes: 3 },
+      { id: "b", title: null, votes: 0 },
+      { id: "c", title: null, votes: 0 },
+    ]);
+    assert.deepEqual(
+      (await tab.problems()).map((it) => [it.kind, it.key, it.mine?.id]),
+      [
+        ["rejected", "a", "a"],
+        ["rejected", "b", undefined],
+        ["rejected", "invalid", "invalid"],
+      ],
+    );
+  });
+
+  it("syncs a collection that an open tab of an older version lacks", async () => {
+    const [type, otherType] = [await world.addType(), await world.addType()];
+    const old = await world.join(type);
+    await old.insert({ id: "old" });
+    const next = await old.another({ otherType });
+
+    await next.run(
+      async (app) => void (await app.database.collections.others?.insert({ id: "a" })),
+    );
+    await next.sync();
+
+    assert.deepEqual(await node.query(`{ ${otherType} { id } }`), [{ id: "a" }]);
+    await next.goOffline();
+    await next.run(
+      async (app) => void (await app.database.collections.others?.insert({ id: "b" })),
+    );
+    await next.page.close();
+    old.cable.plug(true);
+    await eventually(() => assert.rejects(old.sync, /types that this version .* does not sync/));
+    old.settings.type = otherType;
+    await old.load();
+    await assert.rejects(old.sync, /has the documents of another type/);
+  });
+
+  it("moves relations to a key that is inserted again", async () => {
+    await node.call(
+      "POST",
+      "schema",
+      "type Part { id: String @key title: String votes: Int generation: Int whole: Part }",
+    );
+    const tab = await world.join("Part", { properties: { whole_id: { type: "string" } } });
+    const { docID } = await tab.insert({ id: "car" });
+    await tab.insert({ id: "wheel", whole_id: docID });
+
+    await tab.remove("car");
+    await tab.insert({ id: "car", title: "new" });
+    await tab.sync();
+
+    const rows = await node.query('{ Part(filter: {id: {_eq: "wheel"}}) { whole { title } } }');
+    assert.deepEqual(rows, [{ whole: { title: "new" } }]);
+  });
+
+  it("removes the commits and keys with the database", async () => {
+    const tab = await world.join(await world.addType());
+    await tab.goOffline();
+    await tab.insert({ id: "private" });
+    const { id } = tab;
+
+    await tab.run((app) => app.logOut());
     await tab.load();
 
-    await tab.sync();
-    assert.deepEqual(await world.converged(type, tab), [{ id: "a", title: "Tea", votes: 3 }]);
-    assert.deepEqual(await tab.problems(), []);
+    assert.deepEqual([await tab.all(), await tab.problems(), tab.id === id], [[], [], false]);
   });
 
   it("counts each increment of two tabs once", async () => {

@@ -7,7 +7,7 @@ import { Writes } from "../../dist/peer/writes.js";
 /** Adds a document to the page's store whose signature is that of another message. */
 export async function forge(typeName: string): Promise<void> {
   const store = await Store.open("test", () => {});
-  const [type] = parseTypes((await store.setting<string>("types")) ?? "", [typeName]);
+  const [type] = parseTypes((await store.setting<string>(`type/${typeName}`)) ?? "", [typeName]);
   const { did, sign } = signerOf(store.self.identity);
   const writes = new Writes(new Replica(store), type as Type, {
     did,

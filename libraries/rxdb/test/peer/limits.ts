@@ -89,6 +89,43 @@ export function limitTests(): void {
     );
   });
 
+  it("reports a cut history, and leaves the documents alone that a node has evicted", async () => {
+    const [cut, evicted] = [await world.addType(), await world.addType()];
+    const tab = await world.join(evicted);
+    await tab.insert({ id: "a" });
+    await tab.sync();
+    await node.query(`mutation { create_${cut}(input: {id: "a"}) { id } }`);
+    for (const title of ["one", "two", "three"]) {
+      await node.query(`mutation { update_${cut}(input: {title: "${title}"}) { id } }`);
+    }
+
+    await node.run(
+      "client",
+      "retention",
+      "set",
+      "-c",
+      cut,
+      "--keep-history",
+      "1",
+      "--drop-unconfirmed",
+    );
+    await node.run(
+      "client",
+      "retention",
+      "set",
+      "-c",
+      evicted,
+      "--filter",
+      "{}",
+      "--drop-unconfirmed",
+    );
+
+    await eventually(async () => assert.deepEqual(await node.query(`{ ${evicted} { id } }`), []));
+    await tab.sync();
+    assert.deepEqual([await tab.problems(), await node.query(`{ ${evicted} { id } }`)], [[], []]);
+    await awaitProblem(await world.join(cut), "skipped", unsupported("cut histories"));
+  });
+
   it("is listed as unsupported by an erasure, and reports a write to an erased document", async () => {
     const type = await world.addType();
     const tab = await world.join(type);

@@ -1,6 +1,12 @@
 // The application that the tests of the peer load into Chromium.
 import { type Peer, type PeerOptions, startDefraDBPeer, withDefraDBPeer } from "defradb-rxdb/peer";
-import { addRxPlugin, createRxDatabase, type RxCollection, type RxDatabase } from "rxdb";
+import {
+  addRxPlugin,
+  createRxDatabase,
+  type RxCollection,
+  type RxDatabase,
+  removeRxDatabase,
+} from "rxdb";
 import { RxDBMigrationSchemaPlugin } from "rxdb/plugins/migration-schema";
 import { getRxStorageDexie } from "rxdb/plugins/storage-dexie";
 import { wrappedValidateAjvStorage } from "rxdb/plugins/validate-ajv";
@@ -15,6 +21,8 @@ export interface Settings extends Omit<PeerOptions, "database" | "browsers"> {
   properties?: object;
   primaryKey?: string;
   version?: number;
+  /** The type of a second collection. */
+  otherType?: string;
 }
 
 type Values = Record<string, unknown>;
@@ -33,10 +41,13 @@ export class App {
       properties,
       primaryKey = "id",
       version = 0,
+      otherType,
       ...options
     } = settings;
     const dexie = getRxStorageDexie();
-    const storage = isPlain ? dexie : withDefraDBPeer(dexie, { items: type });
+    const storage = isPlain
+      ? dexie
+      : withDefraDBPeer(dexie, { items: type, ...(otherType && { others: otherType }) });
     this.database = await createRxDatabase({
       name: "test",
       storage: wrappedValidateAjvStorage({ storage }),
@@ -58,6 +69,9 @@ export class App {
     const migrationStrategies = version === 0 ? undefined : { 1: migrate };
     this.items = (await this.database.addCollections({ items: { schema, migrationStrategies } }))
       .items as never;
+    if (otherType) {
+      await this.database.addCollections({ others: { schema } });
+    }
     this.browsers.next(browsers);
     if (!isPlain) {
       this.peer = await startDefraDBPeer({
@@ -66,6 +80,11 @@ export class App {
         browsers: this.browsers,
       });
     }
+  }
+
+  async logOut(): Promise<void> {
+    await this.database.close();
+    await removeRxDatabase("test", getRxStorageDexie());
   }
 
   status() {

@@ -177,8 +177,9 @@ export class Tab {
   }
 
   /** Opens a further tab of the same browser. */
-  async another(): Promise<Tab> {
-    return new Tab(await this.page.context().newPage(), this.cable, this.settings, this.url).load();
+  async another(settings: Partial<Settings> = {}, isPlain = false): Promise<Tab> {
+    const page = await this.page.context().newPage();
+    return new Tab(page, this.cable, { ...this.settings, ...settings }, this.url).load(isPlain);
   }
 
   allow(others: Tab[]): Promise<void> {
