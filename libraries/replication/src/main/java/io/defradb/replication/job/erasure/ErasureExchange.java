@@ -1,5 +1,5 @@
 package io.defradb.replication.job.erasure;
-import io.defradb.replication.protocol.subdag.SubDags;
+
 import io.defradb.crypto.Signer;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
@@ -24,6 +24,7 @@ import io.defradb.replication.protocol.erasure.ErasureRequest;
 import io.defradb.replication.protocol.erasure.ErasureServer;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.rpc.RpcServer;
+import io.defradb.replication.protocol.subdag.SubDags;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.PeerTasks;
