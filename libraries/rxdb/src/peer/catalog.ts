@@ -2,7 +2,8 @@ import type { RxCollection } from "rxdb";
 import { isEqual } from "../values.js";
 import { messageOf } from "./errors.js";
 import type { Signer } from "./identity.js";
-import { Mirror } from "./mirror.js";
+import { PEER } from "./mark.js";
+import { Mirror, pagesOf } from "./mirror.js";
 import { Recorder } from "./recorder.js";
 import { Relations } from "./relations.js";
 import { noteKey, type Replica } from "./replica.js";
@@ -20,11 +21,16 @@ export interface Member {
 export class Catalog {
   /** The collections that are bound: none or all. */
   mirrors: Mirror[] = [];
+  relations: Relations | undefined;
 
   /** The responses of a node from which the types were taken. */
   private bound: string[] | undefined;
   private queue: Promise<unknown> = Promise.resolve();
+  private recorders: Recorder[] = [];
   private isClosed = false;
+
+  /** Whether writes are committed. Before the first sync, an insert could miss an existing key. */
+  private isWritable = false;
 
   constructor(
     private readonly replica: Replica,
@@ -49,8 +55,50 @@ export class Catalog {
         this.names.map((name) => store.setting<string>(`type/${name}`)),
       );
       const mirrors = isEqual(texts, this.bound) ? undefined : this.tryMirrors(texts);
-      return mirrors && this.bind(texts as string[], mirrors);
+      if (mirrors !== undefined) {
+        await this.bind(texts as string[], mirrors);
+      }
+      await this.openGates();
     });
+  }
+
+  /** Notes that a node has listed all its documents. */
+  noteListed(): Promise<void> {
+    return this.inTurn(async () => {
+      if (!this.isWritable) {
+        await Promise.all(
+          this.names.map((name) => this.replica.store.putSetting(`listed/${name}`, true)),
+        );
+        await this.openGates();
+        this.replica.saved$.next(false);
+      }
+    });
+  }
+
+  /** Commits the documents that were inserted without the peer, and lets writes begin. */
+  private async openGates(): Promise<void> {
+    const { store } = this.replica;
+    const listed = await Promise.all(this.names.map((name) => store.setting(`listed/${name}`)));
+    if (this.recorders.length > 0 && listed.every(Boolean)) {
+      for (const mirror of this.mirrors) {
+        await mirror.checkWriters();
+      }
+      this.isWritable = true;
+      for (const [index, { gate }] of this.isClosed ? [] : this.members.entries()) {
+        gate.next(this.recorders[index]);
+      }
+    }
+  }
+
+  /** Returns the number of documents in RxDB that wait for their first commit. */
+  async countUncommitted(): Promise<number> {
+    let count = 0;
+    for (const { collection } of this.isWritable ? [] : this.members) {
+      for await (const page of pagesOf(collection.storageInstance, { id: "", lwt: 0 })) {
+        count += page.documents.filter((it) => !it._deleted && !(PEER in it._meta)).length;
+      }
+    }
+    return count;
   }
 
   private tryMirrors(texts: (string | undefined)[]): Mirror[] | undefined {
@@ -90,13 +138,14 @@ export class Catalog {
       await store.putSetting("collections", known);
       await Promise.all(this.names.map((name) => store.putSetting(`type/${name}`, text)));
       await this.bind(texts, mirrors);
+      await this.openGates();
       this.replica.saved$.next(true);
     });
   }
 
-  /** Makes writes fail at once with a cause for which the types cannot be received. */
+  /** Makes writes fail at once with a cause for which the first sync fails. */
   fail(cause: string | undefined): void {
-    for (const { gate } of this.bound === undefined && !this.isClosed ? this.members : []) {
+    for (const { gate } of !this.isWritable && !this.isClosed ? this.members : []) {
       gate.next(cause === undefined ? undefined : new Error(cause));
     }
   }
@@ -127,10 +176,9 @@ export class Catalog {
       await recorder.open();
     }
     this.mirrors = mirrors;
+    this.recorders = recorders;
+    this.relations = relations;
     this.bound = texts;
-    for (const [index, { gate }] of this.isClosed ? [] : this.members.entries()) {
-      gate.next(recorders[index]);
-    }
   }
 
   private inTurn(work: () => Promise<void>): Promise<void> {

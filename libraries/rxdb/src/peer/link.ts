@@ -61,7 +61,7 @@ export class Link {
     private readonly onStatus: () => void,
   ) {
     this.status = { id, isNode, state: "connecting" };
-    this.receiver = new Receiver(replica, id, isNode);
+    this.receiver = new Receiver(replica, catalog, id, isNode);
     this.sender = isNode ? new Sender(replica, this.receiver, id) : undefined;
     this.audit = isNode ? new Audit(replica, id) : undefined;
   }
@@ -123,8 +123,11 @@ export class Link {
     if (isNew || isRequested) {
       await pull();
     }
-    for (const mirror of this.isNode ? this.catalog.mirrors : []) {
-      await mirror.removeEvicted();
+    if (this.isNode) {
+      await this.catalog.noteListed();
+      for (const mirror of this.catalog.mirrors) {
+        await mirror.removeEvicted();
+      }
     }
     const { mirrors } = this.catalog;
     const send = () => this.sender?.send(connection, mirrors, pull, isRequested);

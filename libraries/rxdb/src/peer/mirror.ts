@@ -10,6 +10,7 @@ import { DOC_ID } from "../local.js";
 import type { Instance, Stored } from "../storage.js";
 import { changedFields, isSameDocument, pick, type Values } from "../values.js";
 import { messageOf } from "./errors.js";
+import type { Loss } from "./loss.js";
 import { markOf, PEER, type Writer, writerOf } from "./mark.js";
 import { type PeerProblem, problemOf } from "./options.js";
 import { breathe } from "./pause.js";
@@ -33,6 +34,8 @@ interface Progress {
   lwt: number;
   /** Whether it may have documents from before the store was created. */
   hasEvicted: boolean;
+  /** Whether it may have the values that a migration has set. */
+  isMigrated?: boolean;
 }
 
 /** A primary key in RxDB and in the store. */
@@ -47,6 +50,15 @@ export interface Slot {
   values: Values | null;
   /** Why an active document of the key is not shown. */
   fault?: string;
+}
+
+/** Returns the documents that RxDB has written after a checkpoint. */
+export async function* pagesOf(instance: Instance, after: RxStorageDefaultCheckpoint) {
+  let page = await getChangedDocumentsSince(instance, PAGE, after);
+  while (page.documents.length > 0) {
+    yield page;
+    page = await getChangedDocumentsSince(instance, PAGE, page.checkpoint);
+  }
 }
 
 /** Keeps an RxDB collection equal to the documents of the store, which has all acknowledged writes. */
@@ -91,7 +103,12 @@ export class Mirror {
     const seq = last?.fingerprint === this.view.fingerprint ? last.seq : 0;
     const lwt = last?.lwt ?? 0;
     this.checkpoint = { id: "", lwt: Math.max(0, Math.min(lwt, Date.now()) - WRITE_DELAY_MAX_MS) };
-    await this.advance({ seq, lwt, hasEvicted: last?.hasEvicted ?? !isEmpty });
+    const isMigrated = last && (last.isMigrated || last.fingerprint !== this.view.fingerprint);
+    await this.advance({ seq, lwt, isMigrated, hasEvicted: last?.hasEvicted ?? !isEmpty });
+    if (isMigrated) {
+      await this.catchUp(); // before a node confirms the writes of the earlier schema
+      await this.advance({ isMigrated: false });
+    }
   }
 
   private advance(progress: Partial<Progress>): Promise<void> {
@@ -105,17 +122,15 @@ export class Mirror {
 
   /** Shows the documents of a writer again that RxDB has after a checkpoint, and returns its end. */
   private async replace(writer: Writer, after: RxStorageDefaultCheckpoint) {
-    for (let checkpoint = after; ; ) {
-      const page = await getChangedDocumentsSince(this.instance, PAGE, checkpoint);
-      if (page.documents.length === 0) {
-        return checkpoint;
+    let checkpoint = after;
+    for await (const page of pagesOf(this.instance, after)) {
+      const found = page.documents.filter((it) => this.writerOf(it) === writer);
+      if (found.length > 0) {
+        await this.replica.transact(() => this.show(found.map((it) => this.idOf(it))));
       }
-      const ids = page.documents
-        .filter((it) => this.writerOf(it) === writer)
-        .map((it) => this.idOf(it));
-      await this.replica.transact(() => this.show(ids));
       checkpoint = page.checkpoint;
     }
+    return checkpoint;
   }
 
   /** Turns the documents without commits into problems. Call it after a node has listed all. */
@@ -279,28 +294,43 @@ export class Mirror {
   }
 
   /** Keeps the values in RxDB that no commit has. */
-  private lossOf(
-    { id: key, shown, values: theirs }: Slot,
-    refusal: string | undefined,
-  ): PeerProblem[] {
+  private lossOf(slot: Slot, refusal: string | undefined): PeerProblem[] {
+    const { id: key, shown, values: theirs } = slot;
     const writer = this.writerOf(shown);
     const mine = this.valuesOf(shown);
     // A document that was inserted without the peer lacks its defaults and its DocID.
     const isUnset = (name: string) =>
       mine !== null && !(name in mine) && !(PEER in (shown?._meta ?? {}));
     const fields =
-      writer === "peer" ? [] : changedFields(mine, theirs).filter((it) => !isUnset(it));
+      writer === "peer"
+        ? this.renamedFields(slot)
+        : changedFields(mine, theirs).filter((it) => !isUnset(it));
     if (fields.length === 0) {
       return [];
     }
-    const kind = writer === "other" ? "rejected" : "evicted";
-    const message =
-      writer === "other"
-        ? `the document was written without the peer, and has no commit: ${refusal ?? "write it again"}`
-        : "the commits of these values are not in the browser's storage";
+    const kind = writer === "evicted" ? "evicted" : "rejected";
+    const message = {
+      peer: "a migration has made these values from local writes to fields that the schema lacks now",
+      other: `the document was written without the peer, and has no commit: ${refusal ?? "write it again"}`,
+      evicted: "the commits of these values are not in the browser's storage",
+    }[writer];
     const { name: collection } = this.type;
     const id = `${kind}/${collection}/${key}/${shown?._rev}`;
     return [problemOf({ id, kind, collection, key, fields, mine, theirs, message })];
+  }
+
+  /** Returns the fields into which a migration may have moved a local write that no node has moved. */
+  private renamedFields({ shown, holder, values }: Slot): string[] {
+    const mine = this.valuesOf(shown);
+    const isRemoved = (name: string) => !this.view.fieldNames.includes(name);
+    if (mine === null || holder === undefined || ![...holder.ownBlocks.keys()].some(isRemoved)) {
+      return [];
+    }
+
+    const isMoved = (name: string) =>
+      (mine[name] ?? null) !== null &&
+      (holder.unconfirmed > 0 || (values?.[name] ?? null) === null);
+    return this.progress.isMigrated ? changedFields(mine, values).filter(isMoved) : [];
   }
 
   private rowOf({ id, shown: previous, values }: Slot): BulkWriteRow<Values> {
@@ -316,12 +346,19 @@ export class Mirror {
 
   /** Returns a document with the internal properties of `base`, and the mark of this store. */
   documentOf({ _attachments, _rev, _meta, _deleted }: Stored, values: Values): Stored {
-    const meta = { ..._meta, [PEER]: markOf(this.replica.store.self.epoch, _meta) };
+    const meta = {
+      ..._meta,
+      [PEER]: markOf(this.replica.store.self.epoch, _meta),
+    };
     return { ...values, _attachments, _rev, _deleted, _meta: meta };
   }
 
-  /** Describes a merge in which local writes have lost. Without fields, a delete has won. */
-  conflictOf(before: StoredDocument, after: StoredDocument, fields: string[]): PeerProblem {
+  /** Describes a merge in which local writes have lost. */
+  conflictOf(
+    before: StoredDocument,
+    after: StoredDocument,
+    { fields, message }: Loss,
+  ): PeerProblem {
     const show = (document: StoredDocument) => {
       try {
         return document.isDeleted ? null : this.view.show(document);
@@ -337,9 +374,7 @@ export class Mirror {
       fields,
       mine: show(before),
       theirs: show(after),
-      message: after.isDeleted
-        ? "another peer has deleted the document at the same time"
-        : "another peer has written the same fields at the same time, and its values have won",
+      message,
     });
   }
 }

@@ -93,7 +93,10 @@ export class Network {
 
   private create(peerKey: Uint8Array, iceServers: RTCIceServer[]) {
     const isDenied = (peer: PeerId) => !this.nodes.has(`${peer}`) && !this.browsers.has(`${peer}`);
-    const relayFactory = circuitRelayTransport();
+    const relayFactory = circuitRelayTransport({
+      // The search for relays would disturb the reservations at the named nodes.
+      discoveryFilter: { has: () => true, add() {}, remove() {} },
+    });
     return createLibp2p({
       privateKey: privateKeyFromRaw(peerKey),
       transports: [

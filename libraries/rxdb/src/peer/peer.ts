@@ -292,7 +292,6 @@ export class TabPeer implements Peer {
       await this.publish();
       await catalog.load();
       for (const mirror of catalog.mirrors) {
-        await mirror.checkWriters();
         await mirror.catchUp();
       }
       this.faults.storage = undefined;
@@ -306,14 +305,15 @@ export class TabPeer implements Peer {
 
   private async publish(): Promise<void> {
     const { store } = this;
-    const [{ unconfirmed }, problems, ...owed] = await Promise.all([
+    const [totals, uncommitted, problems, ...owed] = await Promise.all([
       store.totals(),
+      this.context.catalog.countUncommitted(),
       store.problems(),
       ...[...this.context.nodes.keys()].map((node) => store.countOwedTo(node)),
     ]);
     if (!this.isStopped) {
       const status = this.statusOf({
-        unconfirmed,
+        unconfirmed: totals.unconfirmed + uncommitted,
         pending: Math.max(...owed),
         problems: problems.length,
       });

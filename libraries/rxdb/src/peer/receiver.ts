@@ -1,15 +1,17 @@
 import type { Connection } from "@libp2p/interface";
 import { type Block, type Blocks, verifyBlock } from "./block.js";
-import { compareBytes } from "./bytes.js";
+import type { Catalog } from "./catalog.js";
 import { cidsOf, merge } from "./document.js";
 import { DOWNLOAD_BYTES_MAX, Download } from "./download.js";
 import { InvalidCommitError, UnsupportedError } from "./errors.js";
+import { lossOf } from "./loss.js";
 import type { Chain } from "./messages.js";
 import type { Mirror } from "./mirror.js";
 import { type PeerProblem, problemOf } from "./options.js";
 import { breathe } from "./pause.js";
 import { changeOf, type Replica } from "./replica.js";
 import type { Change, StoredDocument } from "./store.js";
+import { predecessorsOf } from "./writes.js";
 
 /** The changes and problems of one transaction. */
 interface Result {
@@ -22,6 +24,7 @@ interface Result {
 export class Receiver {
   constructor(
     private readonly replica: Replica,
+    private readonly catalog: Catalog,
     private readonly peer: string,
     private readonly isNode: boolean,
   ) {}
@@ -88,7 +91,8 @@ export class Receiver {
         await breathe();
       }
       const solved = result.solved.filter((id) => open.has(id));
-      await this.replica.save(result.changes, result.problems, solved);
+      const changes = (await this.catalog.relations?.moved(result.changes, true)) ?? result.changes;
+      await this.replica.save(changes, result.problems, solved);
     });
   }
 
@@ -145,7 +149,7 @@ export class Receiver {
     if (this.isNode) {
       this.confirm(document, [...listed, ...[...merged.values()].flatMap((it) => it.heads)]);
     }
-    const lost = merged.size > 0 ? lostFields(before, document) : undefined;
+    const lost = merged.size > 0 ? lossOf(before, document, [...merged.values()]) : undefined;
     if (lost !== undefined) {
       result.problems.push(mirror.conflictOf(before, document, lost));
     }
@@ -155,7 +159,12 @@ export class Receiver {
       document.unconfirmed < before.unconfirmed
     ) {
       const change = changeOf(type, document, blocks);
-      result.changes.push({ ...change, knownTo: isConfirmed ? this.peer : undefined });
+      const predecessors = before.heads.length === 0 ? predecessorsOf(type, document) : [];
+      result.changes.push({
+        ...change,
+        predecessors,
+        knownTo: isConfirmed ? this.peer : undefined,
+      });
     }
     if (isConfirmed) {
       result.solved.push(this.rejectedId(document.docID));
@@ -174,25 +183,4 @@ export class Receiver {
     const later = [...document.ownCommits].reverse().findIndex((cid) => held.has(cid));
     document.unconfirmed = Math.min(document.unconfirmed, later < 0 ? Infinity : later);
   }
-}
-
-/**
- * Returns the fields in which a merge has replaced local writes that the other authors had not
- * seen: none for a concurrent delete, and undefined if all local writes keep their effect.
- */
-function lostFields(before: StoredDocument, after: StoredDocument): string[] | undefined {
-  if (after.isDeleted) {
-    const isOwnBranch =
-      cidsOf(after.heads).includes(after.ownCommits.at(-1) ?? "") || after.unconfirmed > 0;
-    return !before.isDeleted && after.heads.length > 1 && isOwnBranch ? [] : undefined;
-  }
-  const lost = [];
-  for (const [name, cid] of after.ownBlocks) {
-    const [old, now] = [before.fields.get(name), after.fields.get(name)];
-    if (old && now && compareBytes(old.data, now.data) !== 0) {
-      after.ownBlocks.delete(name);
-      lost.push(...(cidsOf(now.heads).includes(cid) ? [name] : []));
-    }
-  }
-  return lost.length > 0 ? lost : undefined;
 }

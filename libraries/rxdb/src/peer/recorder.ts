@@ -139,10 +139,7 @@ export class Recorder {
   /** Creates a document whatever its primary key is, and returns its DocID. */
   async create(values: Values): Promise<string> {
     const { view } = this.mirror;
-    const unknown = Object.keys(values).find((name) => !view.fieldNames.includes(name));
-    if (unknown !== undefined) {
-      throw new Error(`${unknown}: the RxDB schema has no such field`);
-    }
+
     return this.replica.transact(async () => {
       const change = await this.writes.create(view.written(undefined, values));
       view.show(change.document); // throws if a required field is missing
@@ -152,9 +149,7 @@ export class Recorder {
     });
   }
 
-  /** Reads the progress of the collection, and commits the documents that have no commits. */
-  async open(): Promise<void> {
-    await this.mirror.open((slot) => this.insert(slot, slot.shown as Stored));
-    await this.mirror.checkWriters();
+  open(): Promise<void> {
+    return this.mirror.open((slot) => this.insert(slot, slot.shown as Stored));
   }
 }

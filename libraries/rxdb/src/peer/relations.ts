@@ -1,4 +1,4 @@
-import { compareBytes } from "./bytes.js";
+import { bytesToHex } from "@noble/hashes/utils.js";
 import type { Signer } from "./identity.js";
 import type { Replica } from "./replica.js";
 import type { Change } from "./store.js";
@@ -15,13 +15,20 @@ export class Relations {
     private readonly signer: Signer,
   ) {}
 
-  /** Returns the changes of a transaction together with those of the referring documents. */
-  async moved(changes: Change[]): Promise<Change[]> {
-    const moves = changes.flatMap(({ predecessor, document }) =>
-      predecessor ? [{ from: toCbor(predecessor), to: document.docID }] : [],
+  /**
+   * Returns the changes of a transaction together with those of the referring documents.
+   *
+   * @param isReceived whether another peer has made the generation. It has moved the relations that
+   *     it knew, so only the relations that this browser has written remain
+   */
+  async moved(changes: Change[], isReceived = false): Promise<Change[]> {
+    const moves = new Map(
+      changes.flatMap(({ predecessors = [], document }) =>
+        predecessors.map((docID) => [bytesToHex(toCbor(docID)), document.docID] as const),
+      ),
     );
     const types = this.types.filter((type) => relationsOf(type).length > 0);
-    if (moves.length === 0 || types.length === 0) {
+    if (moves.size === 0 || types.length === 0) {
       return changes;
     }
     const all = new Map(changes.map((change) => [change.document.docID, change]));
@@ -29,8 +36,10 @@ export class Relations {
       const type = types.find(({ id }) => id === document.collectionId && !document.isDeleted);
       const values = (type ? relationsOf(type) : []).flatMap((name) => {
         const data = document.fields.get(name)?.data;
-        const found = data && moves.find(({ from }) => compareBytes(from, data) === 0);
-        return found ? [[name, found.to] as const] : [];
+        const found = data && moves.get(bytesToHex(data));
+        return found && (!isReceived || document.ownBlocks.has(name))
+          ? [[name, found] as const]
+          : [];
       });
       if (type && values.length > 0) {
         const writes = new Writes(this.replica, type, this.signer);

@@ -110,7 +110,13 @@ export function hashOfSum(collectionId: string, sum: string): Uint8Array {
 }
 
 export function newDocument(type: Type, docID: string): StoredDocument {
-  const delivery = { owed: [], unconfirmed: 0, ownCommits: [], ownBlocks: new Map() };
+  const delivery = {
+    owed: [],
+    unconfirmed: 0,
+    ownCommits: [],
+    ownHeight: 0n,
+    ownBlocks: new Map(),
+  };
   return {
     ...emptyState(docID),
     ...delivery,

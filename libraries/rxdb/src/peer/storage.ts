@@ -11,7 +11,7 @@ import { PEER } from "./mark.js";
 import { type Recorder, rejection } from "./recorder.js";
 import { Store } from "./store.js";
 
-/** The longest time for which a write waits for the peer's start, and for its first types. */
+/** The longest time for which a write waits for the peer's start, and for its first sync. */
 const READY_MS = 15_000;
 
 /** The context in which RxDB's migration copies documents. */
@@ -45,7 +45,9 @@ export class Gates {
 
 /** Waits until writes can be committed, or throws why they cannot. */
 export async function recorderOf(gate: Gate): Promise<Recorder> {
-  const late = new Error("the peer is not started, or has never received the types from a node");
+  const late = new Error(
+    "the peer is not started, or has not completed its first sync with a node",
+  );
   const value =
     gate.value ??
     (await firstValueFrom(

@@ -20,6 +20,8 @@ export interface StoredDocument extends DocumentState {
   unconfirmed: number;
   /** The composites of the last local writes, the oldest first. */
   ownCommits: string[];
+  /** The height at which a local creation has ended; 0 without one. */
+  ownHeight: bigint;
   /** The last local block of each register. */
   ownBlocks: Map<string, string>;
 }
@@ -29,8 +31,8 @@ export interface Change {
   document: StoredDocument;
   blocks?: Blocks;
   knownTo?: string;
-  /** The DocID of the deleted document whose key a new document has. */
-  predecessor?: string;
+  /** The DocIDs of the deleted documents whose key a new document has. */
+  predecessors?: string[];
 }
 
 /** The values that a store gets when it is created. */

@@ -10,6 +10,8 @@ import type { StoredDocument } from "./store.js";
 import { type FieldType, GENERATION, hasGenerations, Kind, type Type } from "./type.js";
 import { canonicalTime, decodeValue, elementKind, toCbor } from "./value.js";
 
+const INTERNAL = ["_attachments", "_deleted", "_meta", "_rev"];
+
 /** Matches the strings of JSON text, and the integers between them. */
 const JSON_INTEGERS = /"(?:[^"\\]|\\.)*"|[\d.]+[eE][+-]?\d+|\d*\.\d+|(\d{16,})/g;
 
@@ -89,6 +91,12 @@ export class View {
 
   /** Returns the node's form of the properties that a write sets. Counters get their increments. */
   written(before: Values | undefined, after: Values): Values {
+    const isKnown = (name: string) =>
+      [DOC_ID, ...this.fieldNames].includes(name) || INTERNAL.includes(name);
+    const unknown = Object.keys(after).find((name) => after[name] !== undefined && !isKnown(name));
+    if (unknown !== undefined && !isSameValue(before?.[unknown], after[unknown])) {
+      throw new Error(`${unknown}: the RxDB schema has no such field`);
+    }
     const values: Values = {};
     for (const field of this.layout.fieldsWith()) {
       const { name } = field;

@@ -6,13 +6,15 @@ import type { Signer } from "./identity.js";
 import { changeOf, dataOf, keyOf, newDocument, type Replica } from "./replica.js";
 import type { Change, StoredDocument } from "./store.js";
 import { type FieldType, GENERATION, hasGenerations, Kind, type Type } from "./type.js";
-import { type Encoded, encodeValue, isNull } from "./value.js";
+import { deriveDocID, type Encoded, encodeValue, isNull, NULL, toCbor } from "./value.js";
 
 /** A node rejects a greater block, and a commit must fit into one of its messages. */
 const VALUE_BYTES_MAX = 4_000_000;
 
 /** A node's confirmation of an older write is noticed only with that of a later write. */
 const OWN_COMMITS_MAX = 32;
+
+const PREDECESSORS_MAX = 16;
 
 /** Checks the local writes to one collection, and turns them into commits. */
 export class Writes {
@@ -58,8 +60,8 @@ export class Writes {
     const change = await this.commit(document, values, (it) =>
       it.create(document, values, identity.content),
     );
-    const predecessor = generation > 0 ? identify(type, values, generation - 1).docID : undefined;
-    return { ...change, predecessor };
+    document.ownHeight = document.heads[0]?.height ?? 0n;
+    return { ...change, predecessors: predecessorsOf(type, document) };
   }
 
   /** Writes registers, and adds amounts to counters. Throws if a value is invalid. */
@@ -121,6 +123,24 @@ export class Writes {
     }
     return changeOf(this.type, document, author.blocks);
   }
+}
+
+/** Returns the DocIDs of the last generations before an active document. */
+export function predecessorsOf(type: Type, document: StoredDocument): string[] {
+  const field = type.fields.get(GENERATION);
+  const values = dataOf(document);
+  if (!field || !hasGenerations(type) || document.isDeleted || !keyOf(type, values)) {
+    return [];
+  }
+  const generation = Number(amountOf(field, values.get(GENERATION)));
+  const key = type.key.map((name) => [name, values.get(name) as Uint8Array] as const);
+  return Array.from({ length: Math.min(generation, PREDECESSORS_MAX) }, (_, back) => {
+    const former = generation - back - 1;
+    return deriveDocID(
+      type,
+      new Map([...key, [GENERATION, former ? toCbor(BigInt(former)) : NULL]]),
+    );
+  });
 }
 
 function requireSumInRange(field: FieldType, sum: bigint | number, amount: bigint | number): void {

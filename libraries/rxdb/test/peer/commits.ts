@@ -59,6 +59,10 @@ export function commitTests(): void {
     assert.deepEqual([docID, await tab.heads(docID)], [created._docID, await node.heads(docID)]);
     assert.deepEqual(await tab.all(), [{ docID, id: "a", votes: 2 }]);
     await assert.rejects(create, /exists/);
+    await assert.rejects(
+      tab.run((app) => app.peer.create(app.items, { notes: "x" })),
+      /notes: the RxDB schema has no such field/,
+    );
     await assert.rejects(tab.insert({ docID: "mine" }), /use peer.create/);
   });
 
@@ -192,7 +196,9 @@ export function commitTests(): void {
     await tab.insert({ id: "a", title: "Tea", votes: 3 });
     await tab.insert({ id: "b" });
     await tab.insert({ id: "invalid", title: "\ud800" });
-    await (await tab.load()).sync();
+    tab.cable.plug(false);
+    await (await tab.load()).awaitStatus({ state: "offline", unconfirmed: 3 });
+    await tab.goOnline();
 
     const old = await tab.another({}, true);
     await old.patch("a", { title: "Rice" });
@@ -249,12 +255,53 @@ export function commitTests(): void {
     const { docID } = await tab.insert({ id: "car" });
     await tab.insert({ id: "wheel", whole_id: docID });
 
+    const other = await world.join("Part", { properties: { whole_id: { type: "string" } } });
+    await other.goOffline();
+    await other.insert({ id: "door", whole_id: docID });
     await tab.remove("car");
     await tab.insert({ id: "car", title: "new" });
     await tab.sync();
+    await other.goOnline();
 
-    const rows = await node.query('{ Part(filter: {id: {_eq: "wheel"}}) { whole { title } } }');
-    assert.deepEqual(rows, [{ whole: { title: "new" } }]);
+    const rows = await node.query('{ Part(filter: {id: {_ne: "car"}}) { whole { title } } }');
+    assert.deepEqual(rows, Array(2).fill({ whole: { title: "new" } }));
+  });
+
+  it("finds an existing key at its first write, and reports a key that was created twice", async () => {
+    const type = await world.addType();
+    const create = (id: string) =>
+      node.query(`mutation { create_${type}(input: {id: "${id}", votes: 5}) { id } }`);
+    await create("a");
+    const tab = await (await world.newTab(type)).load();
+
+    await assert.rejects(tab.insert({ id: "a", votes: 1 }), /CONFLICT/);
+    await tab.goOffline();
+    await Promise.all([create("b"), tab.insert({ id: "b", votes: 1 })]);
+    await tab.goOnline();
+
+    assert.deepEqual(
+      (await world.converged(type, tab)).map(({ votes }) => votes),
+      [5, 6],
+    );
+    assert.deepEqual(
+      (await tab.problems()).map(({ key, fields }) => [key, fields]),
+      [["b", ["votes"]]],
+    );
+  });
+
+  it("reports an unconfirmed write to a field that a migration renames", async () => {
+    const type = await world.addType("old: String name: String");
+    const tab = await world.join(type, { properties: { old: { type: "string" } } });
+    await tab.goOffline();
+    await tab.insert({ id: "a", old: "mine" });
+
+    Object.assign(tab.settings, { version: 1, properties: { name: { type: "string" } } });
+    await tab.load();
+
+    assert.deepEqual(
+      (await tab.problems()).map(({ kind, mine }) => [kind, mine?.name]),
+      [["rejected", "mine"]],
+    );
   });
 
   it("removes the commits and keys with the database", async () => {

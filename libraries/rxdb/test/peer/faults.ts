@@ -95,14 +95,14 @@ export function faultTests(): void {
     const type = await world.addType();
     const leader = await world.join(type);
     const follower = await leader.another();
-    await leader.goOffline();
     await leader.insert({ id: "before" });
+    await world.converged(type, leader, follower);
     const devtools = await leader.page.context().newCDPSession(leader.page);
     await devtools.send("Debugger.enable");
 
     await devtools.send("Debugger.pause");
     await follower.insert({ id: "during" });
-    await follower.goOnline();
+    await eventually(follower.sync);
 
     assert.equal((await world.converged(type, follower)).length, 2);
     await devtools.send("Debugger.resume");

@@ -89,7 +89,7 @@ export function limitTests(): void {
     );
   });
 
-  it("reports a cut history, and leaves the documents alone that a node has evicted", async () => {
+  it("reports a cut history, and does not send again what a node has forgotten", async () => {
     const [cut, evicted] = [await world.addType(), await world.addType()];
     const tab = await world.join(evicted);
     await tab.insert({ id: "a" });
@@ -122,7 +122,8 @@ export function limitTests(): void {
 
     await eventually(async () => assert.deepEqual(await node.query(`{ ${evicted} { id } }`), []));
     await tab.sync();
-    assert.deepEqual([await tab.problems(), await node.query(`{ ${evicted} { id } }`)], [[], []]);
+    await awaitProblem(tab, "removed", /has forgotten 1 documents/);
+    assert.deepEqual(await node.query(`{ ${evicted} { id } }`), []);
     await awaitProblem(await world.join(cut), "skipped", unsupported("cut histories"));
   });
 

@@ -36,6 +36,8 @@ export function meshTests(): void {
     );
     assert.equal(await ann.run((app) => app.peer.did), identity.DID);
     await ann.awaitStatus({ unconfirmed: 1 });
+    await ann.goOnline();
+    assert.equal((await ann.status()).error, undefined);
     await world.converged(type, bob, await world.join(type));
   });
 

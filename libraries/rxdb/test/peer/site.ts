@@ -65,7 +65,11 @@ export class App {
         ...properties,
       },
     };
-    const migrate = (old: Values) => ({ ...old, votes: -1 });
+    const migrate = ({ old, ...rest }: Values) => ({
+      ...rest,
+      votes: -1,
+      ...(old ? { name: old } : {}),
+    });
     const migrationStrategies = version === 0 ? undefined : { 1: migrate };
     this.items = (await this.database.addCollections({ items: { schema, migrationStrategies } }))
       .items as never;
