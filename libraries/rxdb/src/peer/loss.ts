@@ -2,7 +2,10 @@ import type { Block } from "./block.js";
 import { compareBytes } from "./bytes.js";
 import { cidsOf } from "./document.js";
 import type { StoredDocument } from "./store.js";
-import { isNull } from "./value.js";
+import { isNull, NULL } from "./value.js";
+
+/** A key with first values of counters is created by three commits. */
+const HEIGHT_WITH_COUNTERS = 3n;
 
 /** How a merge has changed the effect of local writes that the other authors had not seen. */
 export interface Loss {
@@ -16,26 +19,43 @@ export function lossOf(
   after: StoredDocument,
   merged: Block[],
 ): Loss | undefined {
+  const commits = merged.filter(({ kind }) => kind === "composite");
   if (after.isDeleted) {
-    const isOwnBranch =
-      cidsOf(after.heads).includes(after.ownCommits.at(-1) ?? "") || after.unconfirmed > 0;
-    return !before.isDeleted && after.heads.length > 1 && isOwnBranch
-      ? { fields: [], message: "another peer has deleted the document at the same time" }
-      : undefined;
+    return deletionOf(before, after, commits);
   }
   const lost = overwrittenFields(before, after);
-  const isCreatedTwice = merged.some(
-    (it) => it.kind === "composite" && it.priority <= after.ownHeight,
-  );
-  const differing = isCreatedTwice ? differingFields(before, merged) : [];
-  if (differing.length > 0) {
-    const message =
-      "another peer has created this key too; the values are merged, and counters are added";
-    return { fields: [...new Set([...differing, ...lost])], message };
+  if (commits.some(({ priority }) => priority <= after.ownHeight)) {
+    const counters = after.ownHeight === HEIGHT_WITH_COUNTERS ? countersOf(before) : [];
+    const areEqual = commits.every(({ priority }) => priority >= HEIGHT_WITH_COUNTERS);
+    const fields = [...new Set([...differingRegisters(before, merged), ...counters, ...lost])];
+    const result = areEqual ? "equal first values of counters count once" : "counters are added";
+    const message = `another peer has created this key too; the values are merged, and ${result}`;
+    return fields.length > 0 ? { fields, message } : undefined;
   }
   const message =
     "another peer has written the same fields at the same time, and its values have won";
   return lost.length > 0 ? { fields: lost, message } : undefined;
+}
+
+function deletionOf(
+  before: StoredDocument,
+  after: StoredDocument,
+  commits: Block[],
+): Loss | undefined {
+  const isOwnBranch =
+    cidsOf(after.heads).includes(after.ownCommits.at(-1) ?? "") || after.unconfirmed > 0;
+  if (after.heads.length < 2 || !isOwnBranch) {
+    return undefined;
+  }
+  if (!before.isDeleted) {
+    return { fields: [], message: "another peer has deleted the document at the same time" };
+  }
+  const message = "this browser's delete also removes what another peer has created with this key";
+  return commits.some(({ heads }) => heads.length === 0) ? { fields: [], message } : undefined;
+}
+
+function countersOf({ fields }: StoredDocument): string[] {
+  return [...fields].filter(([, field]) => field.sumKind !== undefined).map(([name]) => name);
 }
 
 function overwrittenFields(before: StoredDocument, after: StoredDocument): string[] {
@@ -50,13 +70,11 @@ function overwrittenFields(before: StoredDocument, after: StoredDocument): strin
   return lost;
 }
 
-/** Returns the fields to which both creations have given a first value, unless it is the same. */
-function differingFields(before: StoredDocument, merged: Block[]): string[] {
-  return merged.flatMap(({ kind, fieldName = "", priority, data }) => {
-    const own = before.fields.get(fieldName)?.data;
-    const areSet = priority === 1n && !isNull(own) && !isNull(data);
-    const differ = () =>
-      kind === "counter" || compareBytes(own as Uint8Array, data as Uint8Array) !== 0;
-    return areSet && differ() ? [fieldName] : [];
+/** Returns the registers to which two creations have given different first values. */
+function differingRegisters(before: StoredDocument, merged: Block[]): string[] {
+  return merged.flatMap(({ kind, fieldName = "", priority, data = NULL }) => {
+    const own = before.fields.get(fieldName)?.data ?? NULL;
+    const areSet = kind === "lww" && priority === 1n && !isNull(own) && !isNull(data);
+    return areSet && compareBytes(own, data) !== 0 ? [fieldName] : [];
   });
 }

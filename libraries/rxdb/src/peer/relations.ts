@@ -3,7 +3,7 @@ import type { Signer } from "./identity.js";
 import type { Replica } from "./replica.js";
 import type { Change } from "./store.js";
 import { Kind, type Type } from "./type.js";
-import { toCbor } from "./value.js";
+import { decodeValue, toCbor } from "./value.js";
 import { Writes } from "./writes.js";
 
 /** Moves the relations to a deleted document to the next generation of its key, as a node does. */
@@ -28,6 +28,10 @@ export class Relations {
       ),
     );
     const types = this.types.filter((type) => relationsOf(type).length > 0);
+    const hasNewGeneration = moves.size > 0;
+    for (const [from, to] of isReceived ? [] : await this.replacedTargets(types, changes)) {
+      moves.set(from, to);
+    }
     if (moves.size === 0 || types.length === 0) {
       return changes;
     }
@@ -51,12 +55,31 @@ export class Relations {
     for (const { document } of changes) {
       await move(document);
     }
-    for await (const page of this.replica.store.pages()) {
+    for await (const page of hasNewGeneration ? this.replica.store.pages() : []) {
       for (const document of page.filter(({ docID }) => !all.has(docID))) {
         await move(document);
       }
     }
     return [...all.values()];
+  }
+
+  /** Finds the deleted documents with a later generation to which local writes refer. */
+  private async replacedTargets(types: Type[], changes: Change[]): Promise<[string, string][]> {
+    const docIDs = changes.flatMap(({ document: { collectionId, fields } }) => {
+      const type = types.find(({ id }) => id === collectionId);
+      const values = (type ? relationsOf(type) : []).map((name) => fields.get(name)?.data);
+      return values.map((data) => decodeValue({ name: "", kind: Kind.JSON }, data));
+    });
+    const { store } = this.replica;
+    const targets = await store.documents(
+      [...new Set(docIDs)].filter((it) => typeof it === "string"),
+    );
+    const deleted = targets.flatMap((it) => (it?.isDeleted && it.keys.length > 0 ? [it] : []));
+    const generations = await store.byKeys(deleted.map(({ keys }) => keys.at(-1) as string));
+    return deleted.flatMap(({ docID }, index): [string, string][] => {
+      const active = generations[index]?.find(({ isDeleted }) => !isDeleted);
+      return active ? [[bytesToHex(toCbor(docID)), active.docID]] : [];
+    });
   }
 }
 

@@ -260,11 +260,12 @@ export function commitTests(): void {
     await other.insert({ id: "door", whole_id: docID });
     await tab.remove("car");
     await tab.insert({ id: "car", title: "new" });
+    await tab.insert({ id: "seat", whole_id: docID });
     await tab.sync();
     await other.goOnline();
 
     const rows = await node.query('{ Part(filter: {id: {_ne: "car"}}) { whole { title } } }');
-    assert.deepEqual(rows, Array(2).fill({ whole: { title: "new" } }));
+    assert.deepEqual(rows, Array(3).fill({ whole: { title: "new" } }));
   });
 
   it("finds an existing key at its first write, and reports a key that was created twice", async () => {
@@ -277,15 +278,22 @@ export function commitTests(): void {
     await assert.rejects(tab.insert({ id: "a", votes: 1 }), /CONFLICT/);
     await tab.goOffline();
     await Promise.all([create("b"), tab.insert({ id: "b", votes: 1 })]);
+    await Promise.all([create("c"), tab.insert({ id: "c", votes: 5 })]);
+    await Promise.all([create("d"), tab.insert({ id: "d" }).then(() => tab.vote("d"))]);
     await tab.goOnline();
 
     assert.deepEqual(
       (await world.converged(type, tab)).map(({ votes }) => votes),
-      [5, 6],
+      [5, 6, 5, 6],
     );
     assert.deepEqual(
-      (await tab.problems()).map(({ key, fields }) => [key, fields]),
-      [["b", ["votes"]]],
+      (await tab.problems())
+        .map(({ key, message }) => [key, /added|once/.exec(message)?.[0]])
+        .sort(),
+      [
+        ["b", "added"],
+        ["c", "once"],
+      ],
     );
   });
 

@@ -134,11 +134,16 @@ export function faultTests(): void {
   it("gives a truncated node its documents back", async () => {
     const type = await world.addType();
     const tab = await world.join(type);
-    await tab.run((app) => app.fill(2));
+    await tab.run((app) => app.fill(3));
+    await tab.remove("item-0");
     await tab.sync();
+    await tab.goOffline();
 
     await node.run("client", "collection", "truncate", "--name", type);
-    await tab.sync();
+    await node.query(`mutation { create_${type}(input: {id: "item-0", title: "new"}) { id } }`);
+    await tab.goOnline();
+
+    assert.match((await tab.problems())[0]?.message ?? "", /delete also removes/);
 
     assert.equal((await node.query(`{ ${type} { id } }`)).length, 2);
   });
