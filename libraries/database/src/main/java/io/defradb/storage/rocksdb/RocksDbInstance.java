@@ -147,7 +147,7 @@ final class RocksDbInstance implements AutoCloseable {
 
   long sizeBytes() {
     return read(() -> database.getAggregatedLongProperty("rocksdb.total-sst-files-size"))
-        + memtableBytes();
+        + Math.max(0, memtableBytes() - tuning.memtableFilterBytes(columns));
   }
 
   long memtableBytes() {

@@ -107,7 +107,7 @@ final class RocksDbOptions implements AutoCloseable {
             .setFormatVersion(5);
     var options =
         ColumnFamilyOptions.getColumnFamilyOptionsFromProps(MORE_OPTIONS)
-            .setWriteBufferSize(settings.memtableBytes() * 3 / 8)
+            .setWriteBufferSize(writeBufferBytes())
             .setMaxWriteBufferNumber(3)
             .setArenaBlockSize(128 * KIB) // minimum memory of a hardly used column family
             // Writers wait in RocksDbStore, which does not support slowing them down.
@@ -147,6 +147,16 @@ final class RocksDbOptions implements AutoCloseable {
       }
     }
     return own(options.setTableFormatConfig(table));
+  }
+
+  private long writeBufferBytes() {
+    return settings.memtableBytes() * 3 / 8;
+  }
+
+  /** Returns the memory of the filters of the active memtables, which never reaches the disk. */
+  long memtableFilterBytes(List<ColumnFamily> columns) {
+    long filtered = columns.stream().filter(it -> it.access() == ColumnFamily.Access.SCAN).count();
+    return filtered * (long) (writeBufferBytes() * MEMTABLE_FILTER_RATIO);
   }
 
   <T extends AutoCloseable> T own(T closeable) {
