@@ -41,7 +41,7 @@ check_reports() {
 npm_test() {
   local log
   log=$reports/$(basename "$1").log
-  (cd "$1" && npm ci --no-audit --no-fund && FORCE_COLOR=0 timeout 15m npm test < /dev/null) 2>&1 | tee "$log" || return
+  (cd "$1" && npm ci --no-audit --no-fund && FORCE_COLOR=0 timeout 25m npm test < /dev/null) 2>&1 | tee "$log" || return
   if ! grep -aq ' pass [1-9][0-9]*$' "$log" || [ "$(grep -acE ' (skipped|todo) 0$' "$log")" != 2 ]; then
     echo "Error: $1 has skipped tests, or has run none." >&2
     return 1

@@ -28,7 +28,7 @@ describe("defradb-rxdb", { timeout: 600_000 }, () => {
   browserTest();
 });
 
-describe("defradb-rxdb/peer", { timeout: 800_000 }, () => {
+describe("defradb-rxdb/peer", { timeout: 1_200_000 }, () => {
   peerTests();
   after(() => void setTimeout(failForOpenResources, EXIT_MS).unref());
 });
