@@ -74,8 +74,8 @@ class RestoreDayTest {
             root ->
                 assertThat(folder.resolve(root + "/config.yaml"))
                     .content()
-                    .contains(
-                        "require-auth: true", "file: audit.jsonl", "type: local", "onapi: false"));
+                    .contains("require-auth: true", "file: audit.jsonl", "type: local"));
+    assertThat(folder.resolve("new/config.yaml")).content().contains("mqtt:");
   }
 
   @Test
