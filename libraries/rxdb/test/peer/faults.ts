@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { cp, rename, rm } from "node:fs/promises";
+import { createServer } from "node:http";
 import { it } from "node:test";
-import { eventually } from "../node.js";
+import { eventually, listen } from "../node.js";
 import { world } from "./world.js";
 
 const { node } = world;
@@ -91,21 +93,29 @@ export function faultTests(): void {
     assert.equal((await world.converged(type, tab)).length, written + 1);
   });
 
-  it("replaces a frozen tab, which follows again when it thaws", async () => {
+  it("replaces a frozen tab, which follows again when it thaws", async (t) => {
     const type = await world.addType();
     const leader = await world.join(type);
     const follower = await leader.another();
     await leader.insert({ id: "before" });
     await world.converged(type, leader, follower);
-    const devtools = await leader.page.context().newCDPSession(leader.page);
-    await devtools.send("Debugger.enable");
+    const server = createServer();
+    const url = `http://127.0.0.1:${await listen(server)}`;
+    t.after(() => server.close().closeAllConnections());
 
-    await devtools.send("Debugger.pause");
+    // A synchronous request stops the tab until it has a response.
+    const frozen = leader.page.evaluate((target) => {
+      const request = new XMLHttpRequest();
+      request.open("GET", target, false);
+      request.send();
+    }, url);
+    const [, response] = await once(server, "request");
     await follower.insert({ id: "during" });
     await eventually(follower.sync);
 
     assert.equal((await world.converged(type, follower)).length, 2);
-    await devtools.send("Debugger.resume");
+    response.setHeader("Access-Control-Allow-Origin", "*").end();
+    await frozen;
     await leader.insert({ id: "after" });
     assert.equal((await world.converged(type, leader, follower)).length, 3);
   });
