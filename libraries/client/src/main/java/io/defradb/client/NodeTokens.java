@@ -23,8 +23,8 @@ public final class NodeTokens implements Supplier<String> {
   /** The path below the API at which a node shows its identity to anonymous callers. */
   public static final String IDENTITY_PATH = "/node/identity";
 
-  /** How long a DID is cached. Another node needs longer to take over an address. */
-  private static final long CACHED_MILLIS = 1000;
+  /** How long a DID is cached. A new node takes about twice as long to take over an address. */
+  private static final long CACHED_MILLIS = 250;
 
   private static final Pattern DID = Pattern.compile("\"DID\"\\s*:\\s*\"([\\w:]+)\"");
 
