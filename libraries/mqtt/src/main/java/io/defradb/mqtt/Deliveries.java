@@ -28,7 +28,7 @@ record Deliveries(LocalState local, RecentReleases releases) {
   /** The rising IDs after which a broker that has repeated an ID counts as sequential again. */
   private static final int RISING_MIN = 2_048;
 
-  /** What is known of a message. */
+  /** Says whether the store already has a message. */
   enum Verdict {
     NEW,
     STORED,
