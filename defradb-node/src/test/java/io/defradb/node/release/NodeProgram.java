@@ -10,16 +10,19 @@ import java.util.List;
 /** The node of this build, or of a release that {@code .ci/build-releases} has built. */
 enum NodeProgram {
   // The releases are in the order of their age.
-  RELEASE_2F4F5245("2f4f5245"),
-  RELEASE_4233B825("4233b825"),
-  RELEASE_1EB69326("1eb69326"),
-  CURRENT("current");
+  RELEASE_0_1_0("0.1.0", "2f4f5245"),
+  RELEASE_0_1_1("0.1.1", "4233b825"),
+  RELEASE_0_2_0("0.2.0", "1eb69326"),
+  RELEASE_0_3_0("0.3.0", "2fd514cf"),
+  CURRENT("current", "");
 
   private static final String BRIEF_PROCESS = "-XX:TieredStopAtLevel=1";
 
+  private final String version;
   private final String commit;
 
-  NodeProgram(String commit) {
+  NodeProgram(String version, String commit) {
+    this.version = version;
     this.commit = commit;
   }
 
@@ -61,6 +64,6 @@ enum NodeProgram {
 
   @Override
   public String toString() {
-    return commit;
+    return version;
   }
 }

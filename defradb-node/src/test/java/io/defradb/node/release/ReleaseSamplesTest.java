@@ -1,7 +1,7 @@
 package io.defradb.node.release;
 
 import static io.defradb.node.release.NodeProgram.CURRENT;
-import static io.defradb.node.release.NodeProgram.RELEASE_1EB69326;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_2_0;
 import static io.defradb.node.testing.Person.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,7 +30,7 @@ class ReleaseSamplesTest {
   Path folder;
 
   static Stream<ReleaseSamples> samples() {
-    return NodeProgram.releasesFrom(RELEASE_1EB69326).stream().map(ReleaseSamples::new);
+    return NodeProgram.releasesFrom(RELEASE_0_2_0).stream().map(ReleaseSamples::new);
   }
 
   @ParameterizedTest
@@ -95,7 +95,7 @@ class ReleaseSamplesTest {
               folder, Map.of("DEFRA_TOKEN", Files.readString(samples.apiKey()).strip()));
       String command = "client collection docIDs --url " + node.host() + " --name ";
 
-      // The release did not list the API keys among the holders of their roles.
+      // Release 0.2.0 did not list the API keys among the holders of their roles.
       samples
           .reads("logins")
           .check(

@@ -1,7 +1,8 @@
 package io.defradb.node.release;
 
 import static io.defradb.node.release.NodeProgram.CURRENT;
-import static io.defradb.node.release.NodeProgram.RELEASE_1EB69326;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_2_0;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_3_0;
 import static io.defradb.node.release.Replicas.eventually;
 import static io.defradb.node.release.Staff.ANN;
 import static io.defradb.node.release.Staff.BOB;
@@ -41,7 +42,7 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
   private static String memberName;
 
   static Stream<Arguments> fleets() {
-    return NodeProgram.releasesFrom(RELEASE_1EB69326).stream()
+    return NodeProgram.releasesFrom(RELEASE_0_2_0).stream()
         .flatMap(
             release ->
                 Stream.of(
@@ -77,8 +78,8 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
     member.graphql("mutation{delete_Reading(docID:'" + deleted + "'){_docID}}");
 
     both().awaitEqual(NOBODY, "Reading", "name count", "kept 6");
-    // A member of this release cannot say what it withholds, which only a later hub knows.
-    FleetFile.awaitState(hub, memberName, joining == RELEASE_1EB69326 ? "unknown" : "ok");
+    // A member of 0.2.0 cannot say what it withholds, which only a later hub knows.
+    FleetFile.awaitState(hub, memberName, joining == RELEASE_0_2_0 ? "unknown" : "ok");
   }
 
   @Test
@@ -151,8 +152,9 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
   }
 
   @Test
-  void givenAnOfflineWriteToADocumentThatTheHubHasErased_thenItIsGoneAndACurrentDeviceReportsIt()
-      throws Exception {
+  void
+      givenAnOfflineWriteToADocumentThatTheHubHasErased_thenItIsGoneAndADeviceWithAnAccountReportsIt()
+          throws Exception {
     String erased = member.create(NOBODY, "Customer", "name:'changed offline'");
     eventually(
         () ->
@@ -171,7 +173,7 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
               assertThat(Replicas.rows(node, NOBODY, "Customer", "name"))
                   .doesNotContain("changed offline", "too late"));
     }
-    if (isDevice() && joining == CURRENT) {
+    if (isDevice() && joining.isAtLeast(RELEASE_0_3_0)) {
       acknowledgeLoss(erased);
     }
   }

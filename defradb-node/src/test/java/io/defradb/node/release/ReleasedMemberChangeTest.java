@@ -1,7 +1,7 @@
 package io.defradb.node.release;
 
 import static io.defradb.node.release.NodeProgram.CURRENT;
-import static io.defradb.node.release.NodeProgram.RELEASE_1EB69326;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_2_0;
 import static io.defradb.node.release.Replicas.eventually;
 import static io.defradb.node.testing.Person.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,7 +23,7 @@ class ReleasedMemberChangeTest {
   Path folder;
 
   static Stream<NodeProgram> releases() {
-    return NodeProgram.releasesFrom(RELEASE_1EB69326).stream();
+    return NodeProgram.releasesFrom(RELEASE_0_2_0).stream();
   }
 
   @ParameterizedTest

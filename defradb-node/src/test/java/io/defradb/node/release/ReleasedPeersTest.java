@@ -1,7 +1,7 @@
 package io.defradb.node.release;
 
 import static io.defradb.node.release.NodeProgram.CURRENT;
-import static io.defradb.node.release.NodeProgram.RELEASE_2F4F5245;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_1_0;
 import static io.defradb.node.release.Staff.ANN;
 import static io.defradb.node.testing.Person.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,7 +44,7 @@ record ReleasedPeersTest(NodeProgram sending, NodeProgram receiving) {
   }
 
   static Stream<Arguments> pairs() {
-    return NodeProgram.releasesFrom(RELEASE_2F4F5245).stream()
+    return NodeProgram.releasesFrom(RELEASE_0_1_0).stream()
         .flatMap(release -> Stream.of(arguments(release, CURRENT), arguments(CURRENT, release)));
   }
 
@@ -120,7 +120,7 @@ record ReleasedPeersTest(NodeProgram sending, NodeProgram receiving) {
     delete(type, deleted);
     startReceiver();
 
-    if (link == Link.SUBSCRIPTION && sending == RELEASE_2F4F5245) {
+    if (link == Link.SUBSCRIPTION && sending == RELEASE_0_1_0) {
       // This release cannot list its documents, so a new one arrives with its next change.
       touchUntilReceived(sender, receiver, type, created);
     }
@@ -156,7 +156,7 @@ record ReleasedPeersTest(NodeProgram sending, NodeProgram receiving) {
     sender.relate(ANN, "POST", type, shared, "colleague", receiver.did());
     sender.update(ANN, type, shared, "count:1");
 
-    if (link == Link.REPLICATOR && sending == RELEASE_2F4F5245) {
+    if (link == Link.REPLICATOR && sending == RELEASE_0_1_0) {
       // This release trusts the target of every replicator.
       both().awaitEqual(ANN, type, FIELDS, "open a 1", "private b 2", "shared c 4");
     } else {

@@ -1,7 +1,7 @@
 package io.defradb.node.release;
 
 import static io.defradb.node.release.NodeProgram.CURRENT;
-import static io.defradb.node.release.NodeProgram.RELEASE_1EB69326;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_2_0;
 import static io.defradb.node.release.Staff.ANN;
 import static io.defradb.node.release.Staff.BOB;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -30,7 +30,7 @@ class ReleasedTrustTest {
   Path folder;
 
   static Stream<Arguments> pairsWithRights() {
-    return NodeProgram.releasesFrom(RELEASE_1EB69326).stream()
+    return NodeProgram.releasesFrom(RELEASE_0_2_0).stream()
         .flatMap(release -> Stream.of(arguments(release, CURRENT), arguments(CURRENT, release)));
   }
 
@@ -54,7 +54,7 @@ class ReleasedTrustTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"RELEASE_4233B825,CURRENT", "CURRENT,RELEASE_4233B825"})
+  @CsvSource({"RELEASE_0_1_1,CURRENT", "CURRENT,RELEASE_0_1_1"})
   void givenAReleaseThatReplicatesNoRights_whenADocumentIsSent_thenItsCopyIsPublic(
       NodeProgram sending, NodeProgram receiving) throws Exception {
     try (var sender = new NodeProcess(sending, folder.resolve("sender"));

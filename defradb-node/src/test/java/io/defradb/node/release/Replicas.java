@@ -1,6 +1,6 @@
 package io.defradb.node.release;
 
-import static io.defradb.node.release.NodeProgram.RELEASE_4233B825;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_1_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -68,7 +68,7 @@ final class Replicas {
   }
 
   private static boolean hasDigests(NodeProcess node) {
-    return node.program().isAtLeast(RELEASE_4233B825);
+    return node.program().isAtLeast(RELEASE_0_1_1);
   }
 
   private static String digest(NodeProcess node, Person reader, String type)

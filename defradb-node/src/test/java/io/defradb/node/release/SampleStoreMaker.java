@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Creates the stored samples with the program of any version. Run it only by name. The program must
- * be built, and {@code sample.format} must be the format of its store:
+ * be built, and {@code sample.format} must be the format of its store, or the version of its
+ * release:
  *
  * <pre>
  * mvn -pl defradb-node -am test -Dtest=SampleStoreMaker -Dsurefire.failIfNoSpecifiedTests=false \

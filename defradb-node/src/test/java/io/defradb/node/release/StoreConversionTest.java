@@ -1,6 +1,6 @@
 package io.defradb.node.release;
 
-import static io.defradb.node.release.NodeProgram.RELEASE_2F4F5245;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_1_0;
 import static io.defradb.node.testing.Person.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -61,7 +61,7 @@ class StoreConversionTest {
   }
 
   static List<NodeProgram> releases() {
-    return List.of(RELEASE_2F4F5245, NodeProgram.RELEASE_1EB69326);
+    return List.of(RELEASE_0_1_0, NodeProgram.RELEASE_0_2_0);
   }
 
   @ParameterizedTest
@@ -77,7 +77,7 @@ class StoreConversionTest {
     try (var disk = new LoopDisk(folder)) {
       root = disk.folder().resolve("node");
       convert(
-          NodeProgram.RELEASE_1EB69326,
+          NodeProgram.RELEASE_0_2_0,
           disk::restorePower,
           node -> {
             disk.cutPower(node.pid(), List.of());

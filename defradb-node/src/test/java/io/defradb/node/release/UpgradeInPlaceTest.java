@@ -1,7 +1,7 @@
 package io.defradb.node.release;
 
-import static io.defradb.node.release.NodeProgram.RELEASE_1EB69326;
-import static io.defradb.node.release.NodeProgram.RELEASE_2F4F5245;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_1_0;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_2_0;
 import static io.defradb.node.release.Staff.ANN;
 import static io.defradb.node.release.Staff.BOB;
 import static io.defradb.node.testing.Person.NOBODY;
@@ -24,11 +24,11 @@ class UpgradeInPlaceTest {
   Path folder;
 
   static List<NodeProgram> releases() {
-    return NodeProgram.releasesFrom(RELEASE_2F4F5245);
+    return NodeProgram.releasesFrom(RELEASE_0_1_0);
   }
 
   static List<NodeProgram> releasesWithFleets() {
-    return NodeProgram.releasesFrom(RELEASE_1EB69326);
+    return NodeProgram.releasesFrom(RELEASE_0_2_0);
   }
 
   @ParameterizedTest
