@@ -19,6 +19,10 @@
     <module>libraries/core</module>
     <module>libraries/libp2p</module>
     <module>libraries/objects</module>
+    <module>libraries/storage</module>
+    <module>libraries/model</module>
+    <module>libraries/engine</module>
+    <module>libraries/query</module>
     <module>libraries/database</module>
     <module>libraries/replication</module>
     <module>libraries/fleet</module>
@@ -184,6 +188,47 @@
       <dependency>
         <groupId>io.defradb</groupId>
         <artifactId>defradb-libp2p</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-storage</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-model</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-engine</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-query</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.defradb</groupId>
+        <artifactId>defradb-query</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

@@ -10,7 +10,7 @@
 
   <artifactId>defradb-database</artifactId>
   <name>DefraDB database</name>
-  <description>The embedded document database: storage, schema, access control, change feed and GraphQL, without sockets.</description>
+  <description>The document database as a library, with typed collections and without sockets.</description>
 
   <properties>
     <module.name>defradb.database</module.name>
@@ -19,57 +19,16 @@
   <dependencies>
     <dependency>
       <groupId>io.defradb</groupId>
-      <artifactId>defradb-core</artifactId>
+      <artifactId>defradb-query</artifactId>
     </dependency>
     <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>defradb-objects</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>at.yawk.lz4</groupId>
-      <artifactId>lz4-java</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.dylibso.chicory</groupId>
-      <artifactId>runtime</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.dylibso.chicory</groupId>
-      <artifactId>compiler</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.yaml</groupId>
-      <artifactId>snakeyaml</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.defradb</groupId>
       <artifactId>defradb-core</artifactId>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Defines GraphQL for the tests that compare our parser with it. -->
-      <groupId>com.graphql-java</groupId>
-      <artifactId>graphql-java</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- Judges the results of filters. -->
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-      <version>${h2.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

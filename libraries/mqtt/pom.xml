@@ -33,7 +33,7 @@
     </dependency>
     <dependency>
       <groupId>io.defradb</groupId>
-      <artifactId>defradb-database</artifactId>
+      <artifactId>defradb-query</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -37,7 +37,19 @@
     </dependency>
     <dependency>
       <groupId>io.defradb</groupId>
-      <artifactId>defradb-database</artifactId>
+      <artifactId>defradb-model</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-engine</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.defradb</groupId>
+      <artifactId>defradb-query</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>

@@ -222,7 +222,7 @@
     </dependency>
     <dependency>
       <groupId>io.defradb</groupId>
-      <artifactId>defradb-database</artifactId>
+      <artifactId>defradb-model</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
