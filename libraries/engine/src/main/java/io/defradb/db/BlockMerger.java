@@ -3,7 +3,7 @@ package io.defradb.db;
 import io.defradb.dag.Block;
 import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -103,7 +103,8 @@ public interface BlockMerger {
    * #merge}, and returns the keys that are missing without storing anything. Close the transaction
    * unless the outcome is {@link MergeOutcome.Applied}.
    *
-   * @param fetched the blocks that {@link io.defradb.db.summary.SummaryBlocks} has collected
+   * @param fetched the blocks that {@link io.defradb.db.retention.summary.SummaryBlocks} has
+   *     collected
    * @param onInexact runs if a counter may lack increments afterwards
    */
   MergeOutcome mergeSummary(

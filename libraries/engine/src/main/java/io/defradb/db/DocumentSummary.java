@@ -31,8 +31,8 @@ public record DocumentSummary(
   /**
    * The state of one field.
    *
-   * @param sum the {@link io.defradb.db.summary.CounterSum} of an Int counter, encrypted like the
-   *     delta of the first head; otherwise empty
+   * @param sum the {@link io.defradb.db.retention.summary.CounterSum} of an Int counter, encrypted
+   *     like the delta of the first head; otherwise empty
    */
   public record Field(List<Cid> heads, Bytes sum) {}
 

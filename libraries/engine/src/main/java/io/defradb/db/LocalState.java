@@ -1,6 +1,6 @@
 package io.defradb.db;
 
-import io.defradb.db.marker.Markers;
+import io.defradb.db.retention.marker.Markers;
 import io.defradb.storage.DigestMask;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

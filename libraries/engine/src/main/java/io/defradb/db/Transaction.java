@@ -7,7 +7,7 @@ import io.defradb.acp.Principal;
 import io.defradb.acp.RightsStore;
 import io.defradb.acp.field.FieldAccess;
 import io.defradb.db.log.LogReader;
-import io.defradb.db.marker.Markers;
+import io.defradb.db.retention.marker.Markers;
 import io.defradb.document.DocId;
 import io.defradb.lens.Lenses;
 import io.defradb.schema.CollectionVersion;

@@ -12,7 +12,7 @@ import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.order.OrderMaintainer;
-import io.defradb.db.removal.Removal;
+import io.defradb.db.retention.removal.Removal;
 import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.write.BlockFactory;

@@ -4,7 +4,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.LogReader;
-import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.multiformats.Bytes;
 import java.nio.ByteBuffer;
 

@@ -1,8 +1,8 @@
 package io.defradb.http.endpoint.retention;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.defradb.db.policy.PolicyJson;
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.policy.PolicyJson;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.execution.FilterText;

@@ -1,9 +1,9 @@
 package io.defradb.http.endpoint.retention;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.db.policy.PolicyJson;
 import io.defradb.db.retention.RetentionStatus;
 import io.defradb.db.retention.StorageReport;
+import io.defradb.db.retention.policy.PolicyJson;
 import io.defradb.document.JsonWriter;
 import io.defradb.v019.json.JsonBody;
 import java.nio.charset.StandardCharsets;

@@ -11,7 +11,7 @@ import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.BackupWarnings.Kind;
-import io.defradb.db.marker.HistoryCut;
+import io.defradb.db.retention.marker.HistoryCut;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 
 /**
  * Deletes the documents, index entries and node-local state of dropped collections from the
- * key-value store. Their entries in the change log are removed by {@code db.reclaim}. Nothing
- * refers to the data any more, so it can be deleted later than the collection.
+ * key-value store. Their entries in the change log are removed by {@code db.retention.reclaim}.
+ * Nothing refers to the data any more, so it can be deleted later than the collection.
  */
 public final class RemovedData {
   private static final Logger LOG = Loggers.get("db");

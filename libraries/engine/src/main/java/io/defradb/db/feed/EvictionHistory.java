@@ -4,8 +4,8 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.policy.RetentionRecords;
-import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionVersion;
 import java.util.Set;
 

@@ -11,7 +11,7 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
-import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;

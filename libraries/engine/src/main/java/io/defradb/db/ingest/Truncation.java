@@ -6,7 +6,7 @@ import io.defradb.db.DocumentWriter;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.ingest.IngestResult.Outcome;
 import io.defradb.db.ingest.IngestResult.Status;
-import io.defradb.db.marker.Markers;
+import io.defradb.db.retention.marker.Markers;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;

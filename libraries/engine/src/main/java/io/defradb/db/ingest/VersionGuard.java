@@ -4,7 +4,7 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.identity.KeyFinder.Found;
 import io.defradb.db.ingest.SourceEntries.Entry;
 import io.defradb.db.ingest.UpdateLimits.Change;
-import io.defradb.db.marker.Markers;
+import io.defradb.db.retention.marker.Markers;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;

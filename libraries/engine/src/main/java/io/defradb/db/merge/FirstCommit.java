@@ -4,7 +4,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
-import io.defradb.db.marker.HistoryCut;
+import io.defradb.db.retention.marker.HistoryCut;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;

@@ -15,7 +15,7 @@ import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
-import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;

@@ -2,8 +2,8 @@ package io.defradb.db.merge;
 
 import io.defradb.crdt.Delta;
 import io.defradb.db.keys.Head;
-import io.defradb.db.summary.CounterSum;
-import io.defradb.db.summary.RunNonce;
+import io.defradb.db.retention.summary.CounterSum;
+import io.defradb.db.retention.summary.RunNonce;
 import io.defradb.multiformats.Cid;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,5 @@
 package io.defradb.db.policy;
 
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
@@ -124,7 +122,7 @@ public record RetentionPolicy(
   /** Returns why a collection cannot have this policy; empty if it can. */
   public Optional<String> findMismatch(CollectionVersion collection) {
     if (evicts() && collection.indexes().stream().anyMatch(IndexDescription::isUnique)) {
-      return Optional.of(UniqueIndexRule.REASON);
+      return Optional.of(EvictionLimits.UNIQUE_INDEX);
     }
     return unsupported(collection);
   }
@@ -138,37 +136,5 @@ public record RetentionPolicy(
         ? Optional.of(
             "the history of a branchable collection links to all its commits, so only dropping the collection removes them")
         : Optional.empty();
-  }
-
-  byte[] encode() {
-    var out =
-        new ByteSink()
-            .varint(evictAfter == null ? 0 : evictAfter.toMillis() + 1)
-            .text(filter)
-            .varint(maxBytes)
-            .varint(keepCommits)
-            .varint(keepFor == null ? 0 : keepFor.toMillis() + 1)
-            .varint(keepers.size());
-    keepers.forEach(out::text);
-    out.varint(confirmations).text(connector).varint(options.size());
-    options.forEach(option -> out.octet(option.ordinal()));
-    return out.toBytes();
-  }
-
-  static RetentionPolicy read(ByteSource in) {
-    return new RetentionPolicy(
-        age(in.varint()),
-        in.text(),
-        in.varint(),
-        in.small(),
-        age(in.varint()),
-        in.list(ByteSource::text),
-        in.small(),
-        in.text(),
-        Set.copyOf(in.list(each -> each.oneOf(Option.values()))));
-  }
-
-  private static @Nullable Duration age(long stored) {
-    return stored == 0 ? null : Duration.ofMillis(stored - 1);
   }
 }

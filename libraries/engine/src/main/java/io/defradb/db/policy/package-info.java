@@ -1,6 +1,6 @@
 /**
- * Defines and stores the retention policies of collections. The entry point is {@link
- * io.defradb.db.policy.RetentionPolicy}.
+ * Defines {@link io.defradb.db.policy.RetentionPolicy}, which is public API under this name. {@code
+ * db.retention} stores and applies the policies.
  */
 @NullMarked
 package io.defradb.db.policy;

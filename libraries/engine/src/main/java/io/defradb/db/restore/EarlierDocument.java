@@ -14,7 +14,7 @@ import io.defradb.db.identity.Generations;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.merge.AcceptedHistory;
-import io.defradb.db.removal.Removal;
+import io.defradb.db.retention.removal.Removal;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;

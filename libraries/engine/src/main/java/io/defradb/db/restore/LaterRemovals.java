@@ -2,8 +2,8 @@ package io.defradb.db.restore;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.FeedFloors;
-import io.defradb.db.policy.RetentionRecords;
-import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.Optional;

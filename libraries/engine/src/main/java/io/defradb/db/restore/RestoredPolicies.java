@@ -3,7 +3,7 @@ package io.defradb.db.restore;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.defradb.db.retention;
 
-import io.defradb.db.keeper.ConfirmationRequest;
+import io.defradb.db.retention.keeper.ConfirmationRequest;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,13 +1,13 @@
 package io.defradb.db.retention;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.keeper.Confirmation;
-import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.overlay.LongSet;
 import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.policy.RetentionRecords;
-import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.db.retention.RetentionStatus.Amount;
+import io.defradb.db.retention.keeper.Confirmation;
+import io.defradb.db.retention.keeper.ConfirmationRequest;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.error.DefraException;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Snapshot;

@@ -2,9 +2,9 @@ package io.defradb.db.retention;
 
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.keeper.Confirmation;
-import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.keeper.Confirmation;
+import io.defradb.db.retention.keeper.ConfirmationRequest;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.defradb.db.retention;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.policy.RetentionRecords;
-import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionVersion;
 
 /**

@@ -23,7 +23,7 @@ import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.CommitDecoder;
 import io.defradb.db.overlay.Overlay;
-import io.defradb.db.removal.Removal;
+import io.defradb.db.retention.removal.Removal;
 import io.defradb.db.write.StoreWriter.WriteSettings;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;

@@ -14,7 +14,7 @@ import io.defradb.db.log.LogCodec;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.log.LogRecord;
-import io.defradb.db.marker.DocumentMarkers;
+import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.txn.Inspection;
 import io.defradb.db.write.WriteRules;
 import io.defradb.document.DocId;

@@ -1,6 +1,6 @@
 package io.defradb.db.write;
 
-import io.defradb.db.summary.RunNonce;
+import io.defradb.db.retention.summary.RunNonce;
 import io.defradb.document.DocId;
 import java.nio.ByteBuffer;
 import java.util.Map;

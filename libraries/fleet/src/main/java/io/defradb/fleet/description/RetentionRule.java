@@ -2,8 +2,8 @@ package io.defradb.fleet.description;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.defradb.db.policy.PolicyJson;
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.policy.PolicyJson;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

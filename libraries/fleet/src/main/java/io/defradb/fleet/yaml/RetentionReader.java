@@ -1,6 +1,6 @@
 package io.defradb.fleet.yaml;
 
-import io.defradb.db.policy.PolicyJson;
+import io.defradb.db.retention.policy.PolicyJson;
 import io.defradb.fleet.description.FilterTemplate;
 import io.defradb.fleet.description.Flow;
 import io.defradb.fleet.description.Group;

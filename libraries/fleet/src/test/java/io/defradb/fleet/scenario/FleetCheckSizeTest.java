@@ -7,7 +7,7 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.marker.Eviction;
+import io.defradb.db.retention.marker.Eviction;
 import io.defradb.document.DocId;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.testing.SimulatedFleet;

@@ -9,7 +9,7 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
-import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Confirmation;

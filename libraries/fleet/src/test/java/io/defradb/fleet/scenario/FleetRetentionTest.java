@@ -15,7 +15,7 @@ import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
 import io.defradb.db.json.JsonDocuments;
 import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.summary.SummaryRequest;
+import io.defradb.db.retention.summary.SummaryRequest;
 import io.defradb.document.DocId;
 import io.defradb.fleet.Confirmation;
 import io.defradb.fleet.FleetCheck;

@@ -12,7 +12,7 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.order.OrderMaintainer;
-import io.defradb.db.reclaim.Reclaimer;
+import io.defradb.db.retention.reclaim.Reclaimer;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;

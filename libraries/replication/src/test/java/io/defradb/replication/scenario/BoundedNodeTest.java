@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.replication.LogBatch;
 import io.defradb.replication.Warning;

@@ -14,7 +14,7 @@ import io.defradb.db.feed.Deliveries;
 import io.defradb.db.feed.DeliveryReport;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.Publication;
-import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;

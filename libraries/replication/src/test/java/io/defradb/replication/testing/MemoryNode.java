@@ -7,7 +7,7 @@ import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PolicyMerges;
 import io.defradb.db.merge.Replica;
-import io.defradb.db.summary.SummaryReader;
+import io.defradb.db.retention.summary.SummaryReader;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.NetworkHost;

@@ -24,7 +24,7 @@ class PeerGateTest {
       Set.of(
           "io.defradb.db.Database",
           "io.defradb.db.Transaction",
-          "io.defradb.db.keeper.Keeper",
+          "io.defradb.db.retention.keeper.Keeper",
           "io.defradb.db.retention.Retention",
           "io.defradb.db.erasure.Erasures",
           "io.defradb.db.merge.MergeQueue",

@@ -3,7 +3,7 @@ package io.defradb.replication.gate.check;
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;

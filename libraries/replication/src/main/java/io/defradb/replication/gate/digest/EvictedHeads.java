@@ -2,7 +2,7 @@ package io.defradb.replication.gate.digest;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.marker.Markers;
+import io.defradb.db.retention.marker.Markers;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;

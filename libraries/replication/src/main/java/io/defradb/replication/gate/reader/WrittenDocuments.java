@@ -4,7 +4,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;

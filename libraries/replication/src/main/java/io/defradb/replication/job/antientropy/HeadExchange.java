@@ -1,7 +1,7 @@
 package io.defradb.replication.job.antientropy;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;

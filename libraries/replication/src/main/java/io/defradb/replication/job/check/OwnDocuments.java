@@ -2,9 +2,9 @@ package io.defradb.replication.job.check;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
-import io.defradb.db.marker.Eviction;
 import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.marker.Eviction;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.multiformats.Cid;

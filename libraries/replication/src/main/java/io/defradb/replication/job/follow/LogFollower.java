@@ -2,8 +2,8 @@ package io.defradb.replication.job.follow;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.policy.RetentionRecords;
-import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.transport.EventLoop;

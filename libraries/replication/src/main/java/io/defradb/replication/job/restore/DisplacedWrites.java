@@ -5,7 +5,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
-import io.defradb.db.marker.HistoryCut;
+import io.defradb.db.retention.marker.HistoryCut;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayList;
 import java.util.List;

@@ -8,7 +8,7 @@ import io.defradb.db.account.Reason;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
-import io.defradb.db.marker.HistoryCut;
+import io.defradb.db.retention.marker.HistoryCut;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;

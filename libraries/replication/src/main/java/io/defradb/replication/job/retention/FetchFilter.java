@@ -1,9 +1,9 @@
 package io.defradb.replication.job.retention;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.marker.ForgottenCommits;
-import io.defradb.db.policy.RetentionRecords;
-import io.defradb.db.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.marker.ForgottenCommits;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;

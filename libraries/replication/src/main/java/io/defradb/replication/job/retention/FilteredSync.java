@@ -2,9 +2,9 @@ package io.defradb.replication.job.retention;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.policy.RetentionRecords;
-import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.db.retention.EvictionAudit;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;

@@ -1,6 +1,6 @@
 package io.defradb.replication.job.retention;
 
-import io.defradb.db.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.replication.Sharing;

@@ -2,11 +2,11 @@ package io.defradb.replication.job.retention;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.keeper.Confirmation;
-import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.policy.RetentionPolicy;
-import io.defradb.db.policy.RetentionRecords;
 import io.defradb.db.retention.RetentionPeers;
+import io.defradb.db.retention.keeper.Confirmation;
+import io.defradb.db.retention.keeper.ConfirmationRequest;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;

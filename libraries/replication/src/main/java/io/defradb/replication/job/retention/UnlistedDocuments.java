@@ -1,10 +1,10 @@
 package io.defradb.replication.job.retention;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.marker.Eviction.Custody;
-import io.defradb.db.policy.RetentionRecords;
-import io.defradb.db.policy.RetentionRecords.Figure;
 import io.defradb.db.retention.EvictionAudit;
+import io.defradb.db.retention.marker.Eviction.Custody;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.replication.Sharing;

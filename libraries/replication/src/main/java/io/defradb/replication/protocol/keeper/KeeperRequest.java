@@ -1,12 +1,12 @@
 package io.defradb.replication.protocol.keeper;
 
-import io.defradb.db.keeper.Ancestry;
-import io.defradb.db.keeper.Claim;
-import io.defradb.db.keeper.Confirmation;
-import io.defradb.db.keeper.ConfirmationRequest;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
-import io.defradb.db.summary.SummaryRequest;
+import io.defradb.db.retention.keeper.Ancestry;
+import io.defradb.db.retention.keeper.Claim;
+import io.defradb.db.retention.keeper.Confirmation;
+import io.defradb.db.retention.keeper.ConfirmationRequest;
+import io.defradb.db.retention.summary.SummaryRequest;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;

@@ -1,7 +1,7 @@
 package io.defradb.replication.protocol.keeper;
 
-import io.defradb.db.keeper.Confirmation;
 import io.defradb.db.log.ByteSink;
+import io.defradb.db.retention.keeper.Confirmation;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;

@@ -2,7 +2,7 @@ package io.defradb.replication.protocol.push;
 
 import io.defradb.dag.Block;
 import io.defradb.db.BlockMerger;
-import io.defradb.db.marker.ForgottenCommits;
+import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;

@@ -45,7 +45,7 @@ public interface RemovedHistory {
   /**
    * Requests the summary of a document from the sender of a commit. Fails if it gives none.
    *
-   * @param isNewest see {@link io.defradb.db.summary.SummaryRequest#of}
+   * @param isNewest see {@link io.defradb.db.retention.summary.SummaryRequest#of}
    */
   CompletionStage<DocumentSummary> summary(
       CollectionVersion collection, DocId docId, Cid commit, PeerId from, boolean isNewest);

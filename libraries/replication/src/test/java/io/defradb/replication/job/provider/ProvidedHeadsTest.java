@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
-import io.defradb.db.marker.Eviction;
 import io.defradb.db.merge.Replica;
+import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;

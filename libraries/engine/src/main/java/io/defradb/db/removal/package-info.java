@@ -1,8 +1,0 @@
-/**
- * Removes documents and commits from the store, without deciding which. The entry point is {@link
- * io.defradb.db.removal.Removal}.
- */
-@NullMarked
-package io.defradb.db.removal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,325 @@
+package io.defradb.db.retention.policy;
+
+import io.defradb.db.LocalState;
+import io.defradb.db.LocalState.Space;
+import io.defradb.db.Transaction;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.WriteBatch;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the retention policy of one collection, and its progress. The records end with
+ * the collection.
+ */
+public final class RetentionRecords {
+  private static final char POLICY = 'p';
+  private static final char KEEPERS = 'k';
+  private static final char VOID = 'a';
+  private static final char FAILED_KEEPERS = 'x';
+  private static final char AWAITED = 'n';
+  private static final char READABLE = 'r';
+  private static final char KEEPER_MARK = 'c';
+  private static final int KEEPERS_MAX = 32;
+
+  /** The stored numbers. */
+  public enum Figure {
+    EVICTED_DOCUMENTS('E'),
+    CUT_COMMITS('C'),
+    DROPPED_DOCUMENTS('D'),
+    /** The number of markers that expire first. A large marker counts several times. */
+    EXPIRING_MARKERS('M'),
+    /** The number of lasting markers. A large marker counts several times. */
+    LASTING_MARKERS('P'),
+    /** The time, in epoch seconds, up to which lasting markers have expired. */
+    LASTING_EXPIRED_UNTIL('K'),
+    /** The number of fingerprints of cut blocks. */
+    FINGERPRINTS('N'),
+    /** The time, in epoch seconds, up to which documents were evicted that have no marker. */
+    UNMARKED_UNTIL('U'),
+    /** The time of the last truncation, in epoch seconds. */
+    TRUNCATED_AT('T'),
+    /** The number of transactions of all truncations. Each voids this node's confirmations. */
+    TRUNCATION_STEPS('S'),
+    /** The number of markers whose documents no keeper had at the last audit. */
+    MISSING_DOCUMENTS('L'),
+    /** The time, in epoch seconds, at which the keepers began to show this node other documents. */
+    READABLE_SINCE('R'),
+    /** The time, in epoch seconds, at which this node has left its hubs; 0 after the next audit. */
+    MOVED_AT('G'),
+    /** The fewest confirmations of an eviction that has not needed all keepers; 0 without one. */
+    FEWEST_COPIES('F'),
+    /** The time of the last eviction, cut or truncation, in epoch microseconds. */
+    REMOVED_AT('V'),
+    /** The time at which the policy was last changed, in epoch microseconds. */
+    POLICY_SET_AT('W');
+
+    private final char tag;
+
+    Figure(char tag) {
+      this.tag = tag;
+    }
+  }
+
+  private final LocalState local;
+  private final int shortId;
+
+  public RetentionRecords(Transaction transaction, CollectionVersion collection) {
+    this(transaction.local(), transaction.catalog().shortId(collection.collectionId()));
+  }
+
+  public RetentionRecords(LocalState local, int shortId) {
+    this.local = local;
+    this.shortId = shortId;
+  }
+
+  /** Returns whether any collection has had a policy that was not removed. */
+  public static boolean hasPolicies(LocalState local) {
+    return !local.list(Space.RETENTION, new byte[] {POLICY}, 1).isEmpty();
+  }
+
+  public @Nullable RetentionPolicy policy() {
+    return read(POLICY).map(PolicyCodec::read).orElse(null);
+  }
+
+  /**
+   * Returns whether a collection has evicted documents that have not returned. Those whose markers
+   * have expired count until the collection is truncated.
+   */
+  public static boolean lacksEvicted(Transaction transaction, CollectionVersion collection) {
+    var records = new RetentionRecords(transaction, collection);
+    return transaction.markers().hasEvicted(collection.collectionId())
+        || (records.get(Figure.EVICTED_DOCUMENTS) > 0
+            && records.get(Figure.UNMARKED_UNTIL) > records.get(Figure.TRUNCATED_AT));
+  }
+
+  /** Returns whether a document that this node does not know can be one that it has changed. */
+  public boolean hasLastingExpired() {
+    return get(Figure.LASTING_EXPIRED_UNTIL) > get(Figure.TRUNCATED_AT);
+  }
+
+  /** Replaces the policy; {@code null} removes it. Its keepers join those of earlier policies. */
+  public void setPolicy(@Nullable RetentionPolicy policy) {
+    if (policy == null) {
+      local.delete(Space.RETENTION, key(POLICY));
+      return;
+    }
+    voidUnlessKept(currentKeepers(), policy.keepers());
+    local.put(Space.RETENTION, key(POLICY), PolicyCodec.encode(policy));
+    putKeepers(Stream.concat(policy.keepers().stream(), keepers().stream()).toList());
+  }
+
+  /**
+   * Replaces all keepers, also those of earlier policies.
+   *
+   * @param awaited why no keeper's confirmation is enough yet; empty if nothing is awaited
+   */
+  public void replaceKeepers(List<String> keepers, String awaited) {
+    voidUnlessKept(keepers(), keepers);
+    putKeepers(keepers);
+    if (awaited.isEmpty()) {
+      local.delete(Space.RETENTION, key(AWAITED));
+    } else {
+      local.put(Space.RETENTION, key(AWAITED), new ByteSink().text(awaited).toBytes());
+    }
+  }
+
+  /**
+   * Records a move to another group, if all keepers that are about to be replaced are still hubs.
+   * Confirmations that are void already prove nothing about these hubs.
+   */
+  public void noteMove(List<String> nextKeepers, List<String> hubs, long epochSecond) {
+    List<String> gone = idsWithout(keepers(), nextKeepers);
+    if (!gone.isEmpty() && idsWithout(gone, hubs).isEmpty() && voidCount() == 0) {
+      set(Figure.MOVED_AT, epochSecond);
+    }
+  }
+
+  /** Records the filter of the documents that the keepers show to this node. */
+  public void setReadable(String filter, long epochSecond) {
+    if (readable().filter(before -> !before.equals(filter)).isPresent()) {
+      set(Figure.READABLE_SINCE, epochSecond);
+    }
+    local.put(Space.RETENTION, key(READABLE), new ByteSink().text(filter).toBytes());
+  }
+
+  /** Returns the filter that {@link #setReadable} has recorded; empty outside a fleet. */
+  public Optional<String> readable() {
+    return read(READABLE).map(ByteSource::text);
+  }
+
+  private void putKeepers(List<String> keepers) {
+    Set<String> ids = new HashSet<>();
+    putTexts(
+        KEEPERS, keepers.stream().filter(it -> ids.add(peerId(it))).limit(KEEPERS_MAX).toList());
+  }
+
+  private void voidUnlessKept(List<String> before, List<String> after) {
+    List<String> removed = idsWithout(before, after);
+    if (!removed.isEmpty()) {
+      voidConfirmations("a keeper was removed");
+      if (get(Figure.MOVED_AT) == 0) {
+        noteFailedKeepers(removed);
+      }
+    }
+  }
+
+  private static List<String> idsWithout(List<String> keepers, List<String> others) {
+    List<String> ids = others.stream().map(RetentionRecords::peerId).toList();
+    return keepers.stream().map(RetentionRecords::peerId).filter(id -> !ids.contains(id)).toList();
+  }
+
+  private static String peerId(String keeper) {
+    return keeper.substring(keeper.lastIndexOf('/') + 1);
+  }
+
+  /** Returns whether a policy or a fleet has ever named the keepers, even if none is left. */
+  public boolean hasHadKeepers() {
+    return read(KEEPERS).isPresent();
+  }
+
+  /** Returns the keepers of the policy, or without a policy those of the earlier ones. */
+  public List<String> currentKeepers() {
+    RetentionPolicy policy = policy();
+    return policy == null ? keepers() : policy.keepers();
+  }
+
+  /**
+   * Returns why nothing is confirmed before a further keeper is named; empty if none is awaited.
+   */
+  public String awaitedKeeper() {
+    return read(AWAITED).map(ByteSource::text).orElse("");
+  }
+
+  /**
+   * Returns the keepers of the current policy and of earlier policies, which have what this node
+   * has removed.
+   */
+  public List<String> keepers() {
+    return texts(KEEPERS);
+  }
+
+  /** Records that the keepers must confirm the evicted documents again. */
+  public void voidConfirmations(String cause) {
+    local.put(
+        Space.RETENTION, key(VOID), new ByteSink().text(cause).varint(voidCount() + 1).toBytes());
+  }
+
+  /** Records an eviction by a policy. */
+  public void noteEviction(RetentionPolicy policy) {
+    long fewest = get(Figure.FEWEST_COPIES);
+    if (policy.quorum() < policy.keepers().size() && (fewest == 0 || policy.quorum() < fewest)) {
+      set(Figure.FEWEST_COPIES, policy.quorum());
+    }
+  }
+
+  /** Records the peer IDs of keepers that have lost documents, or were removed with them. */
+  public void noteFailedKeepers(List<String> ids) {
+    if (get(Figure.FEWEST_COPIES) > 0) {
+      putTexts(
+          FAILED_KEEPERS,
+          Stream.concat(texts(FAILED_KEEPERS).stream(), ids.stream()).distinct().toList());
+    }
+  }
+
+  /**
+   * Returns whether the failed keepers may be all that have confirmed some documents. If so, the
+   * count of failed keepers begins again.
+   */
+  public boolean takeLossOfAllCopies() {
+    long fewest = get(Figure.FEWEST_COPIES);
+    boolean isPossible = fewest > 0 && texts(FAILED_KEEPERS).size() >= fewest;
+    if (isPossible) {
+      local.delete(Space.RETENTION, key(FAILED_KEEPERS));
+    }
+    return isPossible;
+  }
+
+  /** Returns how often the confirmations have become void since the last audit. */
+  public long voidCount() {
+    return read(VOID)
+        .map(
+            in -> {
+              in.text();
+              return in.isAtEnd() ? 1 : in.varint(); // release 1eb69326 stores only the cause
+            })
+        .orElse(0L);
+  }
+
+  /** Records that all evicted documents were examined. */
+  public void endVoid() {
+    local.delete(Space.RETENTION, key(VOID));
+    local.delete(Space.RETENTION, key(Figure.MOVED_AT.tag));
+  }
+
+  /** Returns whether this node has confirmed documents to another node. */
+  public boolean isKeeper() {
+    return read(KEEPER_MARK).isPresent();
+  }
+
+  /** Returns the write that makes {@link #isKeeper} true. */
+  public WriteBatch keeperMark() {
+    byte[] key = key(KEEPER_MARK);
+    return new WriteBatch()
+        .put(
+            ColumnFamilies.LOCAL,
+            ByteBuffer.allocate(1 + key.length)
+                .put((byte) Space.RETENTION.number())
+                .put(key)
+                .array(),
+            new byte[0]);
+  }
+
+  /** Returns a number; 0 if it was never set. */
+  public long get(Figure figure) {
+    return read(figure.tag).map(ByteSource::varint).orElse(0L);
+  }
+
+  /** Returns a figure in epoch microseconds; the epoch if it was never set. */
+  public Instant time(Figure figure) {
+    return Instant.EPOCH.plus(get(figure), ChronoUnit.MICROS);
+  }
+
+  public void setTime(Figure figure, Instant time) {
+    set(figure, Math.max(1, time.getEpochSecond() * 1_000_000 + time.getNano() / 1_000));
+  }
+
+  public void set(Figure figure, long value) {
+    local.put(Space.RETENTION, key(figure.tag), new ByteSink().varint(value).toBytes());
+  }
+
+  public void add(Figure figure, long amount) {
+    if (amount != 0) {
+      set(figure, Math.max(0, get(figure) + amount));
+    }
+  }
+
+  private List<String> texts(char tag) {
+    return read(tag).map(in -> in.list(ByteSource::text)).orElse(List.of());
+  }
+
+  private void putTexts(char tag, List<String> texts) {
+    var out = new ByteSink().varint(texts.size());
+    texts.forEach(out::text);
+    local.put(Space.RETENTION, key(tag), out.toBytes());
+  }
+
+  private Optional<ByteSource> read(char tag) {
+    return Optional.ofNullable(local.get(Space.RETENTION, key(tag))).map(ByteSource::new);
+  }
+
+  private byte[] key(char tag) {
+    return new ByteSink().octet(tag).varint(shortId).toBytes();
+  }
+}
