@@ -1,0 +1,5 @@
+package io.defradb.connect.iceberg;
+
+import io.defradb.testing.LayerRules;
+
+class IcebergLayersTest extends LayerRules {}

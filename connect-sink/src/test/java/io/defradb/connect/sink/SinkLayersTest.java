@@ -1,0 +1,5 @@
+package io.defradb.connect.sink;
+
+import io.defradb.testing.LayerRules;
+
+class SinkLayersTest extends LayerRules {}

@@ -1,0 +1,5 @@
+package io.defradb.node;
+
+import io.defradb.testing.LayerRules;
+
+class NodeLayersTest extends LayerRules {}

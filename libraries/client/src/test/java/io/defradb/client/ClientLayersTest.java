@@ -1,0 +1,5 @@
+package io.defradb.client;
+
+import io.defradb.testing.LayerRules;
+
+class ClientLayersTest extends LayerRules {}

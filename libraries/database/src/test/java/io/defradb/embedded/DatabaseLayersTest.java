@@ -1,0 +1,5 @@
+package io.defradb.embedded;
+
+import io.defradb.testing.LayerRules;
+
+class DatabaseLayersTest extends LayerRules {}

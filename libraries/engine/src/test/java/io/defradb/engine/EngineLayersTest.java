@@ -1,0 +1,5 @@
+package io.defradb.engine;
+
+import io.defradb.testing.LayerRules;
+
+class EngineLayersTest extends LayerRules {}

@@ -1,0 +1,5 @@
+package io.defradb.fleet;
+
+import io.defradb.testing.LayerRules;
+
+class FleetLayersTest extends LayerRules {}

@@ -1,0 +1,5 @@
+package io.defradb;
+
+import io.defradb.testing.LayerRules;
+
+class ModelLayersTest extends LayerRules {}

@@ -1,0 +1,5 @@
+package io.defradb.query;
+
+import io.defradb.testing.LayerRules;
+
+class QueryLayersTest extends LayerRules {}

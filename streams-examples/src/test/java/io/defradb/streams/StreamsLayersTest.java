@@ -1,0 +1,5 @@
+package io.defradb.streams;
+
+import io.defradb.testing.LayerRules;
+
+class StreamsLayersTest extends LayerRules {}

@@ -1,0 +1,5 @@
+package io.defradb.quickstart;
+
+import io.defradb.testing.LayerRules;
+
+class QuickstartLayersTest extends LayerRules {}
