@@ -284,6 +284,12 @@
               </artifactSet>
               <filters>
                 <filter>
+                  <artifact>io.defradb:defradb-database</artifact>
+                  <excludes>
+                    <exclude>module-info.class</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>org.bouncycastle:*</artifact>
                   <excludes>
                     <exclude>META-INF/*.SF</exclude>

@@ -27,6 +27,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Uses the libraries of a release in plain, modular, shaded and Spring Boot applications. */
 @Tag("long")
 class OutsideProjectTest {
+  /** The jars that Maven puts on the module path of a program that requires the database. */
+  private static final String REQUIRED_JARS =
+      ".*/(defradb-(core|storage|model|engine|query|objects|database)"
+          + "|jackson-(annotations|core|databind)|slf4j-api)/.*";
+
   private static final String SOURCES = "testing/system-tests/src/test/resources/outside/";
   private static final String PACKAGING = "docs/java/packaging.md";
   private static final String STARTER =
@@ -106,14 +111,14 @@ class OutsideProjectTest {
   }
 
   @Test
-  void givenOnlyTheDatabaseOnTheModulePath_thenItSyncsAndLogsValues() throws Exception {
+  void givenOnlyRequiredModulesOnTheModulePath_thenItSyncsAndLogsValues() throws Exception {
     OutsideProject project = workspace.project("replication");
     Map<Boolean, String> jars =
         project.dependencies().stream()
             .map(Path::toString)
             .collect(
                 Collectors.partitioningBy(
-                    jar -> jar.contains("/defradb-database/"), Collectors.joining(":")));
+                    jar -> jar.matches(REQUIRED_JARS), Collectors.joining(":")));
 
     assertThat(project.run("-p", "target/classes:" + jars.get(true), "-cp", jars.get(false), MAIN))
         .contains("Baikal", "io.defradb.net", "Collection=Lake");

@@ -20,6 +20,8 @@ public class Main {
       var sync = second.sync().with(source.addresses().get(0)).pull("Lake").start();
       sync.awaitSynced(Duration.ofMinutes(1));
       System.out.println(second.execute("{ Lake { name } }"));
+      // The class of this report is in a module that the program does not name.
+      System.out.println(second.retention().storage().toString());
     }
   }
 }
