@@ -75,66 +75,66 @@
     <asm.version>9.11.1</asm.version>
     <aws-lightweight-client.version>0.1.24</aws-lightweight-client.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
-    <bouncycastle.version>1.86</bouncycastle.version>
-    <chicory.version>1.7.5</chicory.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <dbus-java.version>5.2.2</dbus-java.version>
     <duckdb.version>2.0.0.1</duckdb.version>
+    <endive.version>1.1.0</endive.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <graphiql.version>2.4.7</graphiql.version>
     <graphql-java.version>26.0</graphql-java.version>
     <grpc.version>1.86.0</grpc.version>
-    <guava.version>33.7.2-jre</guava.version>
-    <hadoop.version>3.4.3</hadoop.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <hadoop.version>3.5.0</hadoop.version>
     <iceberg.version>1.12.0</iceberg.version>
-    <jackson.version>2.22.4</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <jackson-3.version>3.1.9</jackson-3.version>
     <jna.version>5.19.1</jna.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kafka-rocksdb.version>10.1.3</kafka-rocksdb.version>
-    <kafka.version>4.3.1</kafka.version>
-    <logback.version>1.6.6</logback.version>
-    <lz4.version>1.12.0</lz4.version>
-    <micrometer.version>1.17.2</micrometer.version>
+    <kafka.version>4.4.0</kafka.version>
+    <logback.version>1.6.10</logback.version>
+    <lz4.version>1.17.1</lz4.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <mock-oauth2-server.version>6.0.2</mock-oauth2-server.version>
     <moquette.version>0.17</moquette.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nimbus-jose.version>10.11.1</nimbus-jose.version>
     <paho.version>1.2.5</paho.version>
     <papaparse.version>5.5.3</papaparse.version>
     <parquet.version>1.17.1</parquet.version>
     <picocli.version>4.7.7</picocli.version>
-    <postgresql.version>42.7.7</postgresql.version>
+    <postgresql.version>42.7.15</postgresql.version>
     <protobuf.version>4.36.2</protobuf.version>
     <react.version>18.3.1</react.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <secp256k1.version>0.19.0</secp256k1.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <secp256k1.version>0.23.0</secp256k1.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jmx-exporter.version>1.0.1</jmx-exporter.version>
     <json-schema-validator.version>1.5.6</json-schema-validator.version>
-    <snakeyaml.version>2.6</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
 
     <!-- Tests and benchmarks -->
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <axe.version>4.11.1</axe.version>
     <debezium.version>3.5.0.Final</debezium.version>
     <groovy.version>4.0.27</groovy.version>
-    <h2.version>2.4.240</h2.version>
+    <h2.version>2.6.260</h2.version>
     <hibernate.version>7.1.0.Final</hibernate.version>
     <mongo-kafka.version>2.0.1</mongo-kafka.version>
     <japicmp.version>0.27.0</japicmp.version>
     <jmh.version>1.37</jmh.version>
-    <jnats.version>2.24.1</jnats.version>
+    <jnats.version>2.26.4</jnats.version>
     <objectbox.version>5.1.0</objectbox.version>
-    <sqlite.version>3.54.1.0</sqlite.version>
-    <jazzer.version>0.24.0</jazzer.version>
+    <sqlite.version>3.55.0.0</sqlite.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <junit.version>6.1.3</junit.version>
-    <opentelemetry.version>1.68.0</opentelemetry.version>
-    <selenium.version>4.52.0</selenium.version>
-    <swagger-parser.version>2.1.25</swagger-parser.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <selenium.version>4.55.0</selenium.version>
+    <swagger-parser.version>2.1.49</swagger-parser.version>
     <testcontainers.version>2.0.5</testcontainers.version>
 
     <!-- Build -->
@@ -146,7 +146,7 @@
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <nullaway.version>0.14.4</nullaway.version>
 
     <!-- Golden vectors: a folder laid beside the checkout wins over the small set in the repository. -->
     <vectors>${maven.multiModuleProjectDirectory}/../shared/vectors</vectors>
@@ -456,14 +456,14 @@
         <version>${jackson.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.dylibso.chicory</groupId>
+        <groupId>run.endive</groupId>
         <artifactId>runtime</artifactId>
-        <version>${chicory.version}</version>
+        <version>${endive.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.dylibso.chicory</groupId>
+        <groupId>run.endive</groupId>
         <artifactId>compiler</artifactId>
-        <version>${chicory.version}</version>
+        <version>${endive.version}</version>
       </dependency>
       <dependency>
         <groupId>org.ow2.asm</groupId>
@@ -775,7 +775,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -785,27 +785,27 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.6.2</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -969,7 +969,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
         </plugin>
       </plugins>
     </pluginManagement>

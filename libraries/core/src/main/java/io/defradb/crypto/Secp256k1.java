@@ -72,7 +72,8 @@ final class Secp256k1 {
   /** Signs a digest of 32 bytes and returns r and s. */
   static byte[] sign(byte[] digest, byte[] secret) {
     return Library.IS_LOADED
-        ? Secp256k1CFunctions.secp256k1_ecdsa_sign(Library.CONTEXT, digest, secret)
+        ? Secp256k1CFunctions.secp256k1_ecdsa_sign(
+            Library.CONTEXT, digest, secret, /* ndata= */ null)
         : Secp256k1Fallback.sign(digest, secret);
   }
 

@@ -214,7 +214,7 @@ public abstract class LayerRules {
         "io.defradb.replication.protocol.rpc..");
     onlyIn("org.springframework..", "io.defradb.spring..");
     onlyIn("de.siegmar..", "io.defradb.cli.rows");
-    onlyIn("com.dylibso..", "io.defradb.lens..");
+    onlyIn("run.endive..", "io.defradb.lens..");
     onlyIn("com.sun.jna..", "io.defradb.node..", "io.defradb.keyring");
     onlyIn("org.freedesktop..", "io.defradb.keyring");
     onlyIn("com.nimbusds..", "io.defradb.http.login");

@@ -42,7 +42,7 @@ public final class EmbeddedDatabaseBuilder {
   EmbeddedDatabaseBuilder() {
     JavaModules.requireClasses(
         getClass(),
-        "com.dylibso.chicory.compiler.MachineFactoryCompiler",
+        "run.endive.compiler.MachineFactoryCompiler",
         "com.fasterxml.jackson.databind.JsonNode",
         "org.slf4j.Logger",
         "org.yaml.snakeyaml.Yaml");

@@ -1,13 +1,5 @@
 package io.defradb.lens;
 
-import com.dylibso.chicory.runtime.ExportFunction;
-import com.dylibso.chicory.runtime.HostFunction;
-import com.dylibso.chicory.runtime.ImportValues;
-import com.dylibso.chicory.runtime.Instance;
-import com.dylibso.chicory.runtime.Memory;
-import com.dylibso.chicory.wasm.ChicoryException;
-import com.dylibso.chicory.wasm.types.FunctionType;
-import com.dylibso.chicory.wasm.types.ValType;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.nio.ByteBuffer;
@@ -17,6 +9,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import run.endive.runtime.ExportFunction;
+import run.endive.runtime.HostFunction;
+import run.endive.runtime.ImportValues;
+import run.endive.runtime.Instance;
+import run.endive.runtime.Memory;
+import run.endive.wasm.WasmEngineException;
+import run.endive.wasm.types.FunctionType;
+import run.endive.wasm.types.ValType;
 
 /**
  * A running WebAssembly module that transforms a stream of JSON objects, as one stage of a schema
@@ -87,7 +87,7 @@ final class LensInstance implements ItemSource {
     T found;
     try {
       found = export.get();
-    } catch (ChicoryException e) {
+    } catch (WasmEngineException e) {
       found = null;
     }
     if (found == null) {
@@ -187,7 +187,7 @@ final class LensInstance implements ItemSource {
     boolean isTimeUp = false;
     try {
       return call.get();
-    } catch (ChicoryException | IndexOutOfBoundsException | StackOverflowError e) {
+    } catch (WasmEngineException | IndexOutOfBoundsException | StackOverflowError e) {
       isTimeUp = timer.leave();
       if (isTimeUp) {
         throw timeIsUp(e);

@@ -1,13 +1,5 @@
 package io.defradb.lens;
 
-import com.dylibso.chicory.compiler.InterpreterFallback;
-import com.dylibso.chicory.compiler.MachineFactoryCompiler;
-import com.dylibso.chicory.runtime.Instance;
-import com.dylibso.chicory.runtime.Machine;
-import com.dylibso.chicory.wasm.ChicoryException;
-import com.dylibso.chicory.wasm.Parser;
-import com.dylibso.chicory.wasm.WasmModule;
-import com.dylibso.chicory.wasm.types.MemoryLimits;
 import io.defradb.cache.LruMap;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -32,6 +24,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import run.endive.compiler.InterpreterFallback;
+import run.endive.compiler.MachineFactoryCompiler;
+import run.endive.runtime.Instance;
+import run.endive.runtime.Machine;
+import run.endive.wasm.Parser;
+import run.endive.wasm.WasmEngineException;
+import run.endive.wasm.WasmModule;
+import run.endive.wasm.types.MemoryLimits;
 
 /**
  * Loads the WebAssembly modules of schema migrations and views, compiles them to JVM bytecode and
@@ -94,7 +94,7 @@ final class ModuleLoader {
               .withInterpreterFallback(InterpreterFallback.SILENT)
               .compile(),
           memory);
-    } catch (ChicoryException | IllegalArgumentException e) {
+    } catch (WasmEngineException | IllegalArgumentException e) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "invalid lens module: " + e.getMessage(), e);
     }
