@@ -44,7 +44,6 @@
     <module>streams-examples/iceberg</module>
     <module>tools/compare</module>
     <module>tools/quickstart-app</module>
-    <module>testing/benchmarks</module>
     <module>testing/system-tests/workers/kafka-3.9</module>
     <module>testing/system-tests/workers/kafka-4.1</module>
     <module>testing/system-tests/workers/avro-converter</module>
@@ -1083,6 +1082,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- Only on request: the benchmarks run ObjectBox's generator, which is under the AGPL. -->
+      <id>benchmarks</id>
+      <modules>
+        <module>testing/benchmarks</module>
+      </modules>
     </profile>
     <profile>
       <!-- The second tier, for every change: kills, brokers, simulations, other libp2p stacks. -->
