@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests to which the reference responds with a wrong result and no error. */
@@ -165,11 +166,65 @@ class CorrectedResultsTest {
         .isEqualTo("{B:[{_count:2,as:[]}]}");
   }
 
-  @Test
-  void givenAnAggregateOfAggregates_whenItHasALimitOfItsOwn_thenItIsRejected() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"limit:1", "offset:1", "filter:{n:{_eq:1}}", "docID:[]", "order:{s:DESC},limit:1"})
+  void givenARestrictedList_whenItsAggregatesAreAggregated_thenAllRowsCount(String arguments) {
+    data("mutation{update_A(input:{l:[1,2]}){n}}");
+    assertThat(data("{B{t:_sum(as:{field:_sum}) as(%s){_sum(l:{})}}}".formatted(arguments)))
+        .containsSubsequence("t:6}", "t:6}");
+    String groups =
+        "{A(groupBy:[k],filter:{k:{_eq:1}}){t:_sum(_group:{field:_count})"
+            + " u:_avg(_group:{field:_count}) v:_min(_group:{field:_count})"
+            + " w:_max(_group:{field:_count}) g:_group(groupBy:[s],%s){c:_count(_group:{})}}}";
+    assertThat(data(groups.formatted(arguments))).endsWith("t:3,u:1.5,v:1,w:2}]}");
+    String deep =
+        "{B(groupBy:[m]){t:_sum(_group:{field:_sum})"
+            + " _group(offset:1){_sum(as:{field:_sum}) as(%s){_sum(l:{})}}}}";
+    assertThat(data(deep.formatted(arguments))).containsSubsequence("t:6}", "t:6}");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "order:{s:ASC},limit:1|2",
+        "order:{s:ASC},offset:1|1",
+        "filter:{n:{_ge:2}}|2",
+        "filter:{_alias:{top:{_eq:2}}}|2",
+        "order:{_alias:{top:DESC}},limit:1|1"
+      })
+  void givenAnAggregateOfAggregates_whenItHasArguments_thenTheyChooseItsRows(
+      String arguments, int total) {
     String request =
-        "{A(groupBy:[k]){_sum(_group:{field:_count,limit:1}) _group(groupBy:[s]){_count(_group:{})}}}";
-    assertThatThrownBy(() -> data(request)).hasMessageStartingWith("an aggregate of aggregates");
+        "{A(groupBy:[k],filter:{k:{_eq:1}}){t:_sum(_group:{field:_count,%s})".formatted(arguments)
+            + " _group(groupBy:[s],offset:2){_count(_group:{}) top:_max(_group:{field:n})}}}";
+    assertThat(data(request)).isEqualTo("{A:[{_group:[],t:" + total + "}]}");
+    assertThat(data("query @explain(type:execute)" + request)).contains("sumNode");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "as{a:_sum(l:{limit:1}) _sum(l:{})}",
+        "a:as(limit:1){x:_sum(l:{})} b:as(offset:1){y:_sum(l:{})}"
+      })
+  void givenSeveralInnerAggregates_whenOneHasTheNameOrAllAreEqual_thenItIsUsed(String lists) {
+    data("mutation{update_A(input:{l:[1,2]}){n}}");
+    assertThat(data("{B{t:_sum(as:{field:_sum}) " + lists + "}}")).endsWith("t:6}]}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "as{a:_sum(l:{limit:1}) b:_sum(l:{})}",
+        "a:as(groupBy:[k]){_sum(_group:{field:n})} b:as(groupBy:[s]){_sum(_group:{field:n})}",
+        "a:as(groupBy:[k]){_sum(_group:{field:_sum}) _group{_sum(l:{})}}"
+            + " b:as(groupBy:[k]){_sum(_group:{field:_sum}) _group{_sum(l:{limit:1})}}"
+      })
+  void givenDifferentInnerAggregates_whenAllMatch_thenTheOuterOneIsRejected(String lists) {
+    assertThatThrownBy(() -> data("{B{_max(as:{field:_sum}) " + lists + "}}"))
+        .hasMessageStartingWith("an aggregate of aggregates matches different");
   }
 
   @Test

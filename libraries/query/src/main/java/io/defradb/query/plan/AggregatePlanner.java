@@ -16,6 +16,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.SchemaFieldKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -127,14 +128,8 @@ final class AggregatePlanner {
       Aggregate.Target target,
       List<Selection> siblings) {
     String host = target.host();
-    if (target.isOfAggregates()) {
-      Optional<AggregateTarget> inner = ofInnerAggregate(collection, target, siblings);
-      if (inner.isPresent()) {
-        return inner.get();
-      }
-    }
     if (host.equals(Select.GROUP)) {
-      return rows(aggregate, target, new PlanNode.GroupMembers(), collection);
+      return listed(aggregate, target, new PlanNode.GroupMembers(), collection, siblings);
     }
     if (host.equals(VERSION)) {
       PlanNode rows = new Pipeline(new PlanNode.DocumentCommits()).limit(range(target)).rows();
@@ -142,7 +137,8 @@ final class AggregatePlanner {
     }
     Optional<Relation> relation = context.relations().find(collection, host);
     if (relation.isPresent()) {
-      return rows(aggregate, target, new PlanNode.Related(relation.get()), relation.get().target());
+      var related = new PlanNode.Related(relation.get());
+      return listed(aggregate, target, related, relation.get().target(), siblings);
     }
     return elements(collection, aggregate, target);
   }
@@ -215,49 +211,22 @@ final class AggregatePlanner {
     return context.rewrite(new Pipeline(candidates).sort(keys).limit(new RowRange(0, 1)).rows());
   }
 
-  /**
-   * Plans {@code _sum(_group: {field: _sum})}, which runs over the same aggregate of the sibling
-   * selection.
-   */
-  private Optional<AggregateTarget> ofInnerAggregate(
-      CollectionVersion collection, Aggregate.Target target, List<Selection> siblings) {
-    for (Selection sibling : siblings) {
-      if (!(sibling instanceof Select select) || !select.name().equals(target.host())) {
-        continue;
-      }
-      for (Selection inner : select.selections()) {
-        if (inner instanceof Aggregate aggregate
-            && (aggregate.function().equals(target.field())
-                || aggregate.responseName().equals(target.field()))) {
-          requireSameRows(target, select);
-          return innerValue(selects.nested(collection, select), aggregate.responseName());
-        }
-      }
+  /** Plans a target over related documents or group members: a field, or an inner aggregate. */
+  private AggregateTarget listed(
+      Aggregate aggregate,
+      Aggregate.Target target,
+      PlanNode leaf,
+      CollectionVersion collection,
+      List<Selection> siblings) {
+    boolean isField = target.field() != null && collection.field(target.field()).isPresent();
+    InnerAggregate inner = isField ? null : InnerAggregate.find(target, siblings).orElse(null);
+    if (inner == null) {
+      return rows(aggregate, target, leaf, collection);
     }
-    return Optional.empty();
-  }
-
-  /** Rejects arguments of a target that would have no effect, because it uses a sibling's rows. */
-  private static void requireSameRows(Aggregate.Target target, Select sibling) {
-    if ((target.filter() != null && !target.filter().equals(sibling.filter()))
-        || (target.page().isGiven()
-            && !(target.page().equals(sibling.page()) && target.order().equals(sibling.order())))) {
-      throw new DefraException(
-          ErrorCode.INVALID_REQUEST,
-          "an aggregate of aggregates uses the rows of the adjacent selection: put the filter,"
-              + " limit and offset there",
-          "Selection",
-          sibling.responseName());
-    }
-  }
-
-  private static Optional<AggregateTarget> innerValue(SelectPlan plan, String name) {
-    for (Output output : plan.outputs()) {
-      if (output instanceof Output.Computed computed && computed.name().equals(name)) {
-        return Optional.of(new AggregateTarget.Rows(plan.rows(), computed.expression()));
-      }
-    }
-    return Optional.empty();
+    Map<String, Expression> aliases = selects.aliases(collection, inner.list().selections());
+    Pipeline rows = selects.unlimited(leaf, collection, inner.rows(), aliases).limit(range(target));
+    return new AggregateTarget.Rows(
+        context.rewrite(rows.rows()), aliases.get(inner.aggregate().responseName()));
   }
 
   private AggregateTarget elements(

@@ -41,7 +41,7 @@ final class SelectPlanner {
   private final RowOrder rowOrder;
   private final SortKeys sortKeys;
 
-  /** The plans of nested selections. Outputs, aggregates and filters share them, at every level. */
+  /** The plans of nested selections. Outputs and filters share them, at every level. */
   private final Map<Select, SelectPlan> nested = new IdentityHashMap<>();
 
   /**
