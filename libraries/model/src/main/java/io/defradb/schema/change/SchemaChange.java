@@ -44,7 +44,7 @@ public final class SchemaChange {
    *
    * @param all all versions, active and inactive
    * @param proposed all active schemas, changed or not
-   * @param migrationJson a lens to store with the new versions; null for none
+   * @param migrationJson a lens for the types that get new stored fields; null for none
    * @param isMadeActive whether the new versions replace the active ones
    * @return the versions to store
    * @throws DefraException INVALID_SCHEMA
@@ -61,6 +61,7 @@ public final class SchemaChange {
     var versions = new VersionSet(all);
     requireUnchangedViews(active, proposed);
     var lists = new ProposedLists(proposed);
+    boolean isLensUsed = false;
     for (Schema schema : identified(existing, lists.schemasWithoutLists())) {
       if (schema.name().isEmpty()) {
         throw new DefraException(ErrorCode.INVALID_SCHEMA, "schema name can't be empty");
@@ -81,7 +82,9 @@ public final class SchemaChange {
       if (from.isView()) {
         continue;
       }
-      CollectionVersion to = next(from, schema, migrationJson);
+      String lensJson = schema.addsFieldsTo(from.schema()) ? migrationJson : null;
+      isLensUsed |= lensJson != null;
+      CollectionVersion to = next(from, schema, lensJson);
       checkAddedFields(from, to, versions);
       check(to, active);
       if (!schema.root().equals(from.collectionId())) {
@@ -92,7 +95,7 @@ public final class SchemaChange {
             from.versionId());
       }
       CollectionVersion known = versions.find(to.versionId()).orElse(null);
-      if (known != null && migrationJson == null) {
+      if (known != null && lensJson == null) {
         to = withLens(to, known.transformJson());
       }
       if (known == null || !isUpToDate(known, to)) {
@@ -104,6 +107,12 @@ public final class SchemaChange {
     }
     requireNoneRemoved(existing.keySet(), proposed);
     lists.addTo(new AddedRelations(versions), rules);
+    if (migrationJson != null && !isLensUsed && !versions.changes().isEmpty()) {
+      throw new DefraException(
+          ErrorCode.INVALID_SCHEMA,
+          "the patch adds no stored field, so its lens applies to no type: leave the lens out,"
+              + " and set it between two versions with lens set");
+    }
     return versions.changes();
   }
 

@@ -35,7 +35,7 @@ public final class SchemaPatch {
    *
    * @param all all versions, active and inactive
    * @param patch JSON Patch text for {@code {"<name>": <schema>}}
-   * @param migrationJson a lens to store with the new versions; null for none
+   * @param migrationJson a lens for the types that get new stored fields; null for none
    * @param isMadeActive whether the new versions replace the active ones
    * @return the versions to store
    * @throws io.defradb.error.DefraException INVALID_PATCH, INVALID_SCHEMA
