@@ -8,6 +8,7 @@ import io.defradb.db.account.Reason;
 import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
+import io.defradb.db.migrate.StrayLens;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.reclaim.Reclaimer;
 import io.defradb.db.txn.DatabaseOptions;
@@ -99,9 +100,14 @@ public final class DatabaseEngine implements AutoCloseable {
     this.metadata = new MetadataCopy(files, settings.location().directory());
     maintenance.every("Copying the metadata", METADATA_CHECK, metadata::update);
     failures.guard("Recording lost writes", this::recordLoss).run();
+    failures.guard("Checking lenses", this::logStrayLenses).run();
     if (store.isPersistent()) {
       syncing.start(database, failures);
     }
+  }
+
+  private void logStrayLenses() {
+    database.read(StrayLens::find).forEach(StrayLens::log);
   }
 
   /** Records a loss that an opening of the store has found. The next start repeats a failure. */

@@ -7,6 +7,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.feed.EvictionHistory;
 import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.merge.DeferredChanges;
+import io.defradb.db.migrate.StrayLens;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.ReservedNames;
@@ -31,6 +32,7 @@ import io.defradb.v019.schema.CollectionPatch;
 import io.defradb.v019.schema.SchemaPatch;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -189,6 +191,9 @@ public final class CollectionEditor {
                 .ifPresent(here -> declare(catalog, here, version.identity()));
           }
         });
+    if (changes.stream().anyMatch(version -> version.transformJson() != null)) {
+      StrayLens.find(transaction).forEach(stray -> transaction.afterCommit(stray::log));
+    }
     return changes;
   }
 
@@ -300,7 +305,18 @@ public final class CollectionEditor {
   public void patchCollections(Transaction transaction, String patch) {
     Catalog catalog = transaction.catalog();
     var collectionPatch = new CollectionPatch(rules(transaction));
-    put(catalog, collectionPatch.apply(sorted(all(catalog)), patch));
+    List<CollectionVersion> changes = collectionPatch.apply(sorted(all(catalog)), patch);
+    List<CollectionVersion> withNewLens =
+        changes.stream().filter(it -> changesLens(it, catalog)).toList();
+    put(catalog, changes);
+    withNewLens.forEach(version -> StrayLens.markIntended(transaction, version));
+  }
+
+  private static boolean changesLens(CollectionVersion changed, Catalog catalog) {
+    return catalog
+        .anyByVersionId(changed.versionId())
+        .filter(stored -> !Objects.equals(stored.transformJson(), changed.transformJson()))
+        .isPresent();
   }
 
   /**
@@ -320,6 +336,7 @@ public final class CollectionEditor {
       }
     }
     put(catalog, Migration.set(all(catalog), sourceId, destinationId, lensJson));
+    StrayLens.markIntended(transaction, known(catalog.anyByVersionId(destinationId)));
   }
 
   /**

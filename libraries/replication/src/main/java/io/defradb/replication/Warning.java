@@ -2,6 +2,7 @@ package io.defradb.replication;
 
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.log.ByteSink;
+import io.defradb.db.migrate.StrayLens;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Sha256;
 import java.time.Instant;
@@ -14,7 +15,7 @@ import java.util.List;
  *
  * @param cause a fixed label, such as {@code unique_index}
  * @param collection its name; empty if it is not known
- * @param count the number of documents
+ * @param count the number of documents; of versions for a {@link StrayLens}
  * @param samples some of their DocIDs
  * @param detail what has happened to the last of them, and the remedy
  * @param since when the first of them was found
@@ -44,7 +45,10 @@ public record Warning(
 
   /** Returns the warning as sentences for a status. */
   public String text() {
-    return (count == 1 ? "1 document" : count + " documents")
+    String unit = cause.equals(StrayLens.CAUSE) ? " version" : " document";
+    return count
+        + unit
+        + (count == 1 ? "" : "s")
         + (collection.isEmpty() ? "" : " of " + collection)
         + " ("
         + cause

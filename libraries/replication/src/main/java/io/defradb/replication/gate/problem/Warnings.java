@@ -7,6 +7,7 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.db.migrate.StrayLens;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.logging.Loggers;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -53,6 +55,9 @@ public final class Warnings {
 
   /** The warning that has counted each recent document, so that a retry does not count again. */
   private final Map<List<Object>, Instant> counted = new LruMap<>(RECENT_MAX);
+
+  /** The stray lenses that the store had at the start and still has. They are not stored. */
+  private final Map<StrayLens, Warning> strayLenses = new LinkedHashMap<>();
 
   private long additions;
 
@@ -109,7 +114,13 @@ public final class Warnings {
         .ifPresent(
             stored ->
                 new ByteSource(stored).list(Warnings::read).forEach(it -> kept.put(it.key, it)));
-    if (!kept.isEmpty()) {
+    for (StrayLens stray : database.read(StrayLens::find)) {
+      strayLenses.put(
+          stray,
+          new Warning(
+              StrayLens.CAUSE, stray.collection(), 1, List.of(), stray.detail(), clock.instant()));
+    }
+    if (!kept.isEmpty() || !strayLenses.isEmpty()) {
       reviews.request(REVIEW_INTERVAL);
     }
   }
@@ -174,10 +185,20 @@ public final class Warnings {
     }
   }
 
-  /** Removes the cured documents, unless they were added again in the meantime. */
+  /** Removes remedied lenses, and cured documents that were not added again in the meantime. */
   private Outcome review() {
+    if (hasStrayLenses()) {
+      List<StrayLens> remaining = database.read(StrayLens::find);
+      synchronized (this) {
+        strayLenses
+            .keySet()
+            .removeIf(
+                stray ->
+                    remaining.stream().noneMatch(it -> it.versionId().equals(stray.versionId())));
+      }
+    }
     List<Named> curable = curable();
-    if (curable.isEmpty()) {
+    if (curable.isEmpty() && !hasStrayLenses()) {
       return Outcome.DONE;
     }
     Set<Named> cured =
@@ -197,6 +218,10 @@ public final class Warnings {
     return new Outcome.Repeat(REVIEW_INTERVAL);
   }
 
+  private synchronized boolean hasStrayLenses() {
+    return !strayLenses.isEmpty();
+  }
+
   private synchronized List<Named> curable() {
     removeExpired();
     return kept.values().stream()
@@ -213,10 +238,11 @@ public final class Warnings {
   /** Returns the warnings, with those that need an operator first. Does not block. */
   public synchronized List<Warning> list() {
     removeExpired();
-    return kept.values().stream()
-        .sorted(Comparator.comparing(it -> it.lifetime != Lifetime.LASTING))
-        .map(Kept::warning)
-        .toList();
+    Stream<Warning> ofDocuments =
+        kept.values().stream()
+            .sorted(Comparator.comparing(it -> it.lifetime != Lifetime.LASTING))
+            .map(Kept::warning);
+    return Stream.concat(strayLenses.values().stream(), ofDocuments).toList();
   }
 
   /** Removes the warnings that still have one of some IDs, and returns them. Writes the store. */
@@ -225,6 +251,7 @@ public final class Warnings {
     synchronized (this) {
       removed = list().stream().filter(warning -> ids.contains(warning.id())).toList();
       kept.values().removeIf(entry -> removed.contains(entry.warning()));
+      strayLenses.values().removeAll(removed);
     }
     if (!removed.isEmpty()) {
       save();

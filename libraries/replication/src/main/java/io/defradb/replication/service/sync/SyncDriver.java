@@ -3,6 +3,7 @@ package io.defradb.replication.service.sync;
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.Reason;
+import io.defradb.db.migrate.StrayLens;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
@@ -166,7 +167,8 @@ public abstract class SyncDriver implements AutoCloseable {
       }
     }
     for (Warning received : services.warnings()) {
-      if (received.cause().equals(Problem.Cause.UNIQUE_INDEX.label())) {
+      if (received.cause().equals(Problem.Cause.UNIQUE_INDEX.label())
+          || received.cause().equals(StrayLens.CAUSE)) {
         warnings.add(
             new SyncProblem(
                 services.host().id().toString(),
