@@ -33,7 +33,7 @@ packages: newer-jdk
 
 # The connectors, defradb-compare, and the libraries with their sources and Javadoc. With Node.js, the adapter for RxDB, too.
 libraries:
-	mvn -q -B -ntp -DskipTests -Dmaven.javadoc.skip=false -Dcyclonedx.skip=false \
+	mvn -q -B -ntp -DskipTests -Prelease \
 	  -pl connect-source,connect-sink,connect-iceberg,tools/compare,libraries/junit,libraries/spring-boot-starter -am package
 	@tools/distribution/src/release/libraries tools/distribution/target/packages
 	@tools/distribution/src/release/rxdb tools/distribution/target/packages

@@ -61,11 +61,10 @@
     <tests.tier>fast</tests.tier>
     <tests.tags>!(slow | long)</tests.tags>
     <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. -->
-    <tests.jvm.brief>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.jvm.brief>
-    <argLine>${tests.jvm.brief}</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
     <!-- The name of a library on the module path. Gradle puts a jar without a name on the class path. -->
     <module.name></module.name>
-    <!-- Only the long tier and releases make Javadoc jars and SBOMs. -->
+    <!-- Only the profile release makes Javadoc jars and SBOMs. -->
     <cyclonedx.skip>true</cyclonedx.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
 
@@ -141,7 +140,7 @@
     <errorprone.style>-Xep:ArrayRecordComponent:OFF -Xep:BadImport:OFF -Xep:CanonicalDuration:OFF -Xep:EnumOrdinal:OFF -Xep:IdentityHashMapUsage:OFF -Xep:JavaUtilDate:OFF -Xep:NonApiType:OFF -Xep:OperatorPrecedence:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:StringConcatToTextBlock:OFF -Xep:StringSplitter:OFF</errorprone.style>
     <!-- Checks that only warn by default, but whose findings in main code are nearly always bugs. -->
     <errorprone.errors>-Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:EqualsIncompatibleType:ERROR -Xep:FallThrough:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:LockNotBeforeTry:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:ModifyCollectionInEnhancedForLoop:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:ObjectToString:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:WaitNotInLoop:ERROR</errorprone.errors>
-    <!-- Checks that only warn are costly and fail no build, so only the profile long runs them. -->
+    <!-- Checks that only warn are costly and fail no build, so only the profile release runs them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
     <errorprone.version>2.42.0</errorprone.version>
     <google-java-format.version>1.28.0</google-java-format.version>
@@ -1002,6 +1001,9 @@
           </systemPropertyVariables>
           <!-- Tests dial only what they have started. -->
           <excludedEnvironmentVariables>HTTPS_PROXY,https_proxy</excludedEnvironmentVariables>
+          <!-- Tests provoke errors, so their logs go to a file per class, beside the reports. -->
+          <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <printSummary>false</printSummary>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -1102,11 +1104,25 @@
       <!-- The third tier, for every night and release: packages, released nodes, long replays. It repeats the seeded tests. -->
       <id>long</id>
       <properties>
+        <tests.tier>long</tests.tier>
+        <tests.tags>long | seeded</tests.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The first two tiers in one pass. -->
+      <id>fast-and-slow</id>
+      <properties>
+        <tests.tier>fast-and-slow</tests.tier>
+        <tests.tags>!long</tests.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Makes the files that only a release needs. -->
+      <id>release</id>
+      <properties>
         <cyclonedx.skip>false</cyclonedx.skip>
         <errorprone.warnings>-XepDisableWarningsInGeneratedCode</errorprone.warnings>
         <maven.javadoc.skip>false</maven.javadoc.skip>
-        <tests.tier>long</tests.tier>
-        <tests.tags>long | seeded</tests.tags>
       </properties>
     </profile>
     <profile>

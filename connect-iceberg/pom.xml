@@ -12,8 +12,6 @@
   <description>Kafka Connect sink: change events become Iceberg tables that equal the collections.</description>
 
   <properties>
-    <!-- No test of this module computes long enough to gain from optimized code. -->
-    <argLine>${tests.jvm.brief}</argLine>
     <plugin.name>defradb-kafka-connect-iceberg-${project.version}</plugin.name>
   </properties>
 

@@ -12,8 +12,6 @@
   <description>Kafka Connect sink: records become mutations of documents.</description>
 
   <properties>
-    <!-- No test of this module computes long enough to gain from optimized code. -->
-    <argLine>${tests.jvm.brief}</argLine>
     <plugin.name>defradb-kafka-connect-sink-${project.version}</plugin.name>
   </properties>
 

@@ -12,8 +12,6 @@
   <description>Kafka Connect source: a node's commits become change events.</description>
 
   <properties>
-    <!-- No test of this module computes long enough to gain from optimized code. -->
-    <argLine>${tests.jvm.brief}</argLine>
     <plugin.name>defradb-kafka-connect-source-${project.version}</plugin.name>
   </properties>
 

@@ -308,6 +308,10 @@
                   </excludes>
                 </filter>
               </filters>
+              <transformers>
+                <!-- Takes the node's manifest, and ignores those of its libraries. -->
+                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>
+              </transformers>
             </configuration>
           </execution>
           <execution>
@@ -340,6 +344,14 @@
                   </excludes>
                 </filter>
                 <filter>
+                  <!-- Nimbus contains a relocated Gson, whose metadata would replace those of Gson. -->
+                  <artifact>com.nimbusds:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/maven/com.google.code.gson/**</exclude>
+                    <exclude>META-INF/proguard/gson.pro</exclude>
+                  </excludes>
+                </filter>
+                <filter>
                   <artifact>*:*</artifact>
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
@@ -365,6 +377,9 @@
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/NOTICE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>THIRD-PARTY.txt</resource>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/io.netty.versions.properties</resource>

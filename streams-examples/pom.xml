@@ -11,11 +11,6 @@
   <name>DefraDB Kafka Streams examples</name>
   <description>Kafka Streams applications that read the source connector's change events.</description>
 
-  <properties>
-    <!-- No test of this module computes long enough to gain from optimized code. -->
-    <argLine>${tests.jvm.brief}</argLine>
-  </properties>
-
   <dependencyManagement>
     <dependencies>
       <dependency>

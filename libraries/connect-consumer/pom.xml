@@ -12,11 +12,6 @@
   <name>DefraDB rules for consumers</name>
   <description>The rules that all writers behind the source connector's topics share: sweeps, lost records and encodings.</description>
 
-  <properties>
-    <!-- No test of this module computes long enough to gain from optimized code. -->
-    <argLine>${tests.jvm.brief}</argLine>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

@@ -14,8 +14,6 @@
 
   <properties>
     <module.name>defradb.spring.boot.starter</module.name>
-    <!-- No test of this module computes long enough to gain from optimized code. -->
-    <argLine>${tests.jvm.brief}</argLine>
   </properties>
 
   <dependencies>

@@ -12,11 +12,6 @@
   <name>DefraDB Iceberg example</name>
   <description>Change events become an Iceberg table that equals the collection.</description>
 
-  <properties>
-    <!-- No test of this module computes long enough to gain from optimized code. -->
-    <argLine>${tests.jvm.brief}</argLine>
-  </properties>
-
   <dependencies>
     <dependency>
       <!-- For its texts alone, which need none of its libraries. -->

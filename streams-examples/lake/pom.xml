@@ -12,11 +12,6 @@
   <name>DefraDB lake example</name>
   <description>Change events become a Parquet changelog, and SQL over it the collections as they are now.</description>
 
-  <properties>
-    <!-- No test of this module computes long enough to gain from optimized code. -->
-    <argLine>${tests.jvm.brief}</argLine>
-  </properties>
-
   <dependencies>
     <dependency>
       <!-- For its texts alone, which need none of its libraries. -->

@@ -13,8 +13,8 @@
   <description>Broker, Connect worker and nodes together; the rules of the architecture.</description>
 
   <properties>
-    <!-- No test of this module computes long enough to gain from optimized code. -->
-    <argLine>${tests.jvm.brief}</argLine>
+    <jar.skipIfEmpty>true</jar.skipIfEmpty>
+    <maven.install.skip>true</maven.install.skip>
   </properties>
 
   <dependencies>

@@ -101,7 +101,7 @@
         <artifactId>cyclonedx-maven-plugin</artifactId>
       </plugin>
       <plugin>
-        <!-- The zip is large, so only the builds that make SBOMs make it: releases and the long tier. -->
+        <!-- The zip is large, so only the profile release makes it. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
         <executions>

@@ -155,7 +155,7 @@ class EmbeddedDatabaseTest {
 
       String all = "{ Lake(order: {name: ASC}) { _docID name areaKm2 depthM } }";
       assertThat(other.execute(all).json()).isEqualTo(database.execute(all).json());
-      assertThat(other.execute(all).data().get("Lake")).asList().hasSize(2);
+      assertThat((List<?>) other.execute(all).data().get("Lake")).hasSize(2);
     }
   }
 

@@ -63,7 +63,7 @@ record ReleaseWorkspace(Path home) {
 
   private Path unpackRelease() throws IOException, InterruptedException {
     assumeThat(Newcomer.CHECKOUT.resolve("connect-sink/target/bom.json"))
-        .as("an SBOM and Javadoc, which only an online build with -Plong makes")
+        .as("an SBOM and Javadoc, which only an online build with -Prelease makes")
         .exists();
     Path script = Newcomer.CHECKOUT.resolve("tools/distribution/src/release/libraries");
     String name = "defradb-" + pinned("version") + "-maven";

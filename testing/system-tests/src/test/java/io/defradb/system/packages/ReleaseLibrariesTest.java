@@ -28,7 +28,7 @@ class ReleaseLibrariesTest {
   @BeforeAll
   static void collectOnce() throws Exception {
     assumeThat(CHECKOUT.resolve("connect-sink/target/bom.json"))
-        .as("an SBOM and Javadoc, which only an online build with -Plong makes")
+        .as("an SBOM and Javadoc, which only an online build with -Prelease makes")
         .exists();
     collect(release, "UTC");
   }
