@@ -14,13 +14,10 @@ permissions:
 
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        script: [.ci/run, .ci/long]
-    uses: ./.github/workflows/script.yml
-    with:
-      script: ${{ matrix.script }}
+    uses: ./.github/workflows/test.yml
+
+  long:
+    uses: ./.github/workflows/nightly.yml
 
   test-arm64:
     runs-on: ubuntu-24.04-arm
@@ -36,7 +33,7 @@ jobs:
       - run: mvn -B -ntp verify
 
   packages:
-    needs: [test, test-arm64]
+    needs: [test, long, test-arm64]
     strategy:
       fail-fast: false
       matrix:
@@ -90,7 +87,7 @@ jobs:
           path: tools/distribution/target/packages/*
 
   libraries:
-    needs: test
+    needs: [test, long]
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5

@@ -1,9 +1,12 @@
-# Runs a script of .ci on a machine with the tools that .ci/install expects. The other workflows call it.
+# Runs one part of a script of .ci on a machine with the tools that .ci/install expects. The other workflows call it.
 name: script
 on:
   workflow_call:
     inputs:
       script:
+        required: true
+        type: string
+      part:
         required: true
         type: string
 
@@ -13,12 +16,12 @@ permissions:
 jobs:
   run:
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ inputs.script == '.ci/long' && 180 || 60 }}
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
         with:
-          # The long tier builds the released nodes from the history.
-          fetch-depth: ${{ inputs.script == '.ci/long' && '0' || '1' }}
+          # This part builds the released nodes from the history.
+          fetch-depth: ${{ inputs.part == 'releases' && '0' || '1' }}
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
@@ -32,11 +35,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: ${{ inputs.script }}
+      - run: ${{ inputs.script }} ${{ inputs.part }}
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
-          name: reports-of-${{ inputs.script == '.ci/long' && 'long' || 'run' }}
+          name: reports-of-${{ inputs.part }}
           include-hidden-files: true
           path: |
             .ci/reports

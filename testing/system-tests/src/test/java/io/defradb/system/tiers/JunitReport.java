@@ -12,7 +12,6 @@ import java.util.Map;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
-import org.jspecify.annotations.Nullable;
 import org.w3c.dom.Document;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
@@ -73,8 +72,7 @@ record JunitReport(
   private void add(Document events) {
     Map<String, Started> started = new HashMap<>();
     for (Element event : descendants(events.getDocumentElement(), "started")) {
-      started.put(
-          event.getAttribute("id"), started(event, started.get(event.getAttribute("parentId"))));
+      started.put(event.getAttribute("id"), started(event, started));
     }
     for (Element event : descendants(events.getDocumentElement(), "finished")) {
       Started start = started.get(event.getAttribute("id"));
@@ -91,7 +89,8 @@ record JunitReport(
     }
   }
 
-  private static Started started(Element event, @Nullable Started parent) {
+  private static Started started(Element event, Map<String, Started> earlier) {
+    Started parent = earlier.get(event.getAttribute("parentId"));
     String name = event.getAttribute("name");
     if (parent != null && !parent.testClass.isEmpty()) {
       return new Started(parent.testClass, false, name, time(event));

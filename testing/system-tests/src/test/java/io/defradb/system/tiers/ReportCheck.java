@@ -15,15 +15,19 @@ import java.util.Map;
 public final class ReportCheck {
   private static final int SLOWEST_SHOWN = 40;
 
-  /** The scripts in {@code .ci} that run tests. */
-  enum Script {
-    RUN,
+  /** The selections of tests that the scripts in {@code .ci} run. */
+  enum Tier {
+    FAST,
+    SLOW,
+    FAST_AND_SLOW,
     LONG;
 
-    /** Returns whether the script runs at least one test of a class. */
+    /** Returns whether the tier has at least one test of a class. */
     boolean runs(TestSource test) {
       return switch (this) {
-        case RUN -> !test.classTags().contains("long");
+        case FAST -> FAST_AND_SLOW.runs(test) && !test.classTags().contains("slow");
+        case SLOW -> FAST_AND_SLOW.runs(test) && test.tags().contains("slow");
+        case FAST_AND_SLOW -> !test.classTags().contains("long");
         case LONG -> test.tags().contains("long") || test.tags().contains("seeded");
       };
     }
@@ -34,17 +38,18 @@ public final class ReportCheck {
   /**
    * Prints the problems, and exits with 1 if there are any.
    *
-   * @param arguments the name of the script, the checkout, and the folder of this run's reports
+   * @param arguments the tier, a regular expression for {@link TestSource#isIn}, the checkout, and
+   *     the folder of this run's reports
    */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    Script script = Script.valueOf(arguments[0].toUpperCase(Locale.ROOT));
-    Path checkout = Path.of(arguments[1]).toAbsolutePath().normalize();
-    Path reports = Path.of(arguments[2]);
-    for (String tier : script == Script.RUN ? List.of("fast", "slow") : List.of("long")) {
-      printSlowest(tier, JunitReport.read(reports.resolve(tier)).times());
-    }
-    JunitReport report = JunitReport.read(reports);
-    List<TestSource> tests = TestSource.findAll(checkout).stream().filter(script::runs).toList();
+    Tier tier = Tier.valueOf(arguments[0].toUpperCase(Locale.ROOT).replace('-', '_'));
+    Path checkout = Path.of(arguments[2]).toAbsolutePath().normalize();
+    JunitReport report = JunitReport.read(Path.of(arguments[3]));
+    printSlowest(arguments[0], report.times());
+    List<TestSource> tests =
+        TestSource.findAll(checkout).stream()
+            .filter(test -> tier.runs(test) && test.isIn(arguments[1]))
+            .toList();
     List<String> problems = problems(checkout, tests, report);
     problems.forEach(System.out::println);
     System.out.printf(

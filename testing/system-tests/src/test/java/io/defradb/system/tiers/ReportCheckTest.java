@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass;
 
-import io.defradb.system.tiers.ReportCheck.Script;
+import io.defradb.system.tiers.ReportCheck.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,13 +85,13 @@ class ReportCheckTest {
   void givenAPassingTest_whenChecked_thenThereIsNoProblem() throws Exception {
     run(Passing.class);
     assertThat(report().times()).containsOnlyKeys(Passing.class.getName());
-    assertThat(problems(Script.RUN)).isEmpty();
+    assertThat(problems(Tier.FAST_AND_SLOW)).isEmpty();
   }
 
   @Test
   void givenAFailedTest_whenChecked_thenItIsReported() throws Exception {
     run(Failing.class);
-    assertThat(problems(Script.RUN))
+    assertThat(problems(Tier.FAST_AND_SLOW))
         .singleElement()
         .asString()
         .startsWith("FAILED")
@@ -110,7 +110,7 @@ class ReportCheckTest {
   void givenASkippedTest_whenChecked_thenItIsReportedWithItsReason(Class<?> sample)
       throws Exception {
     run(sample);
-    assertThat(problems(Script.RUN))
+    assertThat(problems(Tier.FAST_AND_SLOW))
         .isNotEmpty()
         .allSatisfy(it -> assertThat(it).startsWith("SKIPPED").contains(sample.getName(), REASON));
   }
@@ -127,20 +127,24 @@ class ReportCheckTest {
     String entry = "reason: any\ntests: ReportCheckTest$%s\nmessage: %s\nif: %s\n";
     write(".ci/allowed-skips", entry.formatted(sample, message, condition));
     run(AssumptionInMethod.class);
-    assertThat(problems(Script.RUN)).hasSize(isAllowed ? 0 : 1);
+    assertThat(problems(Tier.FAST_AND_SLOW)).hasSize(isAllowed ? 0 : 1);
   }
 
   @Test
-  void givenTestsWithoutReports_whenChecked_thenEachScriptMissesThoseOfItsTiers() throws Exception {
+  void givenTestsWithoutReports_whenChecked_thenEachTierMissesItsOwn() throws Exception {
     String folder = "module/src/test/java/app/";
     write(folder + "FastTest.java", "class FastTest {}");
     write(folder + "SeededTest.java", "class SeededTest {\n  @Seeds(count = 1)\n}");
     write(folder + "Base.java", "@Tag(\"long\")\nabstract class Base {}");
     write(folder + "LongTest.java", "class LongTest extends Base {}");
-    assertThat(problems(Script.RUN))
+    assertThat(problems(Tier.FAST_AND_SLOW))
         .containsExactlyInAnyOrder("NOT RUN: app.FastTest", "NOT RUN: app.SeededTest");
-    assertThat(problems(Script.LONG))
+    assertThat(problems(Tier.LONG))
         .containsExactlyInAnyOrder("NOT RUN: app.LongTest", "NOT RUN: app.SeededTest");
+    write(folder + "SlowTest.java", "@Tag(\"slow\")\nclass SlowTest {}");
+    assertThat(problems(Tier.SLOW)).containsExactly("NOT RUN: app.SlowTest");
+    assertThat(problems(Tier.FAST))
+        .containsExactlyInAnyOrder("NOT RUN: app.FastTest", "NOT RUN: app.SeededTest");
   }
 
   @Test
@@ -150,7 +154,10 @@ class ReportCheckTest {
       Path file = files.findFirst().orElseThrow();
       Files.writeString(file, Files.readString(file).split("<e:finished")[0]);
     }
-    assertThat(problems(Script.RUN)).singleElement().asString().startsWith("INCOMPLETE REPORT");
+    assertThat(problems(Tier.FAST_AND_SLOW))
+        .singleElement()
+        .asString()
+        .startsWith("INCOMPLETE REPORT");
   }
 
   private void run(Class<?> sample) {
@@ -169,8 +176,8 @@ class ReportCheckTest {
     return JunitReport.read(checkout.resolve("reports"));
   }
 
-  private List<String> problems(Script script) throws Exception {
-    List<TestSource> tests = TestSource.findAll(checkout).stream().filter(script::runs).toList();
+  private List<String> problems(Tier tier) throws Exception {
+    List<TestSource> tests = TestSource.findAll(checkout).stream().filter(tier::runs).toList();
     return ReportCheck.problems(checkout, tests, report());
   }
 

@@ -58,6 +58,11 @@ record TestSource(
     return found;
   }
 
+  /** Returns whether a regular expression matches the path of the class below io/defradb. */
+  boolean isIn(String classes) {
+    return name.replaceFirst("^io\\.defradb\\.", "").replace('.', '/').matches(classes);
+  }
+
   /** Returns the sources of the superclasses that are test sources themselves. */
   private static String inherited(Path file, String source, List<Path> files) throws IOException {
     Matcher superclass = SUPERCLASS.matcher(source);

@@ -65,12 +65,12 @@ class TiersTest {
 
   @ParameterizedTest
   @CsvSource({
-    "'', fast",
-    "slow, slow",
+    "'', fast fast-and-slow",
+    "slow, slow fast-and-slow",
     "long, long",
     "slow long, long",
-    "seeded, fast long",
-    "slow seeded, slow long",
+    "seeded, fast fast-and-slow long",
+    "slow seeded, slow fast-and-slow long",
     "long seeded, long",
     "slow long seeded, long"
   })
@@ -87,7 +87,7 @@ class TiersTest {
   }
 
   private static Map<String, TagExpression> expressionsByTier() {
-    return Pattern.compile("<tests.tier>(\\w+)</tests.tier>\\s*<tests.tags>([^<]+)<")
+    return Pattern.compile("<tests.tier>([\\w-]+)</tests.tier>\\s*<tests.tags>([^<]+)<")
         .matcher(pom)
         .results()
         .collect(
@@ -103,17 +103,31 @@ class TiersTest {
       delimiter = '|',
       value = {
         "README.md | '    mvn verify '",
-        ".ci/run | mvn -B -ntp verify$",
-        ".ci/run | mvn -B -ntp verify -Pslow\\b",
-        ".ci/run | check_reports$",
-        ".ci/long | mvn .* verify -Plint,long .*-Dseeds.offset=",
-        ".ci/long | check_reports$",
-        ".github/workflows/test.yml | script: \\.ci/run$",
-        ".github/workflows/nightly.yml | script: \\.ci/long$",
-        ".github/workflows/release.yml | script: \\[\\.ci/run, \\.ci/long]$"
+        ".ci/run | tests fast-and-slow -Plint,benchmarks,fast-and-slow; clients",
+        ".ci/run | check_reports ",
+        ".ci/long | verify -Plong ",
+        ".ci/long | -Dseeds.offset=",
+        ".ci/long | check_reports long ",
+        ".github/workflows/test.yml | part: \\[lint, fast, slow, clients]$",
+        ".github/workflows/nightly.yml | \\.ci/long --list",
+        ".github/workflows/release.yml | workflows/test\\.yml$",
+        ".github/workflows/release.yml | workflows/nightly\\.yml$"
       })
   void givenATier_whenCiRuns_thenAScriptAndAWorkflowStartIt(String file, String call) {
     assertThat(CHECKOUT.resolve(file)).content().containsPattern("(?m)^(?!#).*" + call);
+  }
+
+  @Test
+  void givenATestOfTheLongTier_whenItsPartsRun_thenExactlyOneHasTheTest() throws IOException {
+    List<String> parts =
+        Files.readAllLines(CHECKOUT.resolve(".ci/long-parts")).stream()
+            .filter(line -> !line.startsWith("#"))
+            .map(line -> line.split(" +")[2])
+            .toList();
+    assertThat(tests)
+        .filteredOn(ReportCheck.Tier.LONG::runs)
+        .isNotEmpty()
+        .allSatisfy(test -> assertThat(parts).filteredOn(test::isIn).hasSize(1));
   }
 
   @Test
