@@ -60,6 +60,11 @@
     <!-- The tier of tests that runs, and its JUnit tag expression. The profiles slow and long select the others. -->
     <tests.tier>fast</tests.tier>
     <tests.tags>!(slow | long)</tests.tags>
+    <!-- The fast tier runs one seed of each property, and prints no line per class. -->
+    <seeds.first-only>true</seeds.first-only>
+    <tests.quiet>true</tests.quiet>
+    <!-- A second JVM loads all classes again, which pays off only in modules with many tests. -->
+    <forkCount>1</forkCount>
     <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
     <!-- The name of a library on the module path. Gradle puts a jar without a name on the class path. -->
@@ -988,12 +993,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Most tests keep one core busy, or wait for servers of their own: two classes run at once. -->
-          <forkCount>2</forkCount>
           <groups>${tests.tags}</groups>
           <reportsDirectory>${project.build.directory}/surefire-reports/${tests.tier}</reportsDirectory>
           <systemPropertyVariables>
             <vectors>${vectors}</vectors>
+            <seeds.first-only>${seeds.first-only}</seeds.first-only>
             <!-- The proxy of a test needs a password, which the JDK would not send. -->
             <jdk.http.auth.tunneling.disabledSchemes>none</jdk.http.auth.tunneling.disabledSchemes>
             <!-- Seconds: a client forgets a quiet connection before a server closes it as it sends. -->
@@ -1003,7 +1007,9 @@
           <excludedEnvironmentVariables>HTTPS_PROXY,https_proxy</excludedEnvironmentVariables>
           <!-- Tests provoke errors, so their logs go to a file per class, beside the reports. -->
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <printSummary>false</printSummary>
+          <statelessTestsetInfoReporter>
+            <disable>${tests.quiet}</disable>
+          </statelessTestsetInfoReporter>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
       </plugin>
@@ -1015,7 +1021,6 @@
             <googleJavaFormat>
               <version>${google-java-format.version}</version>
             </googleJavaFormat>
-            <removeUnusedImports/>
           </java>
         </configuration>
       </plugin>
@@ -1098,6 +1103,8 @@
       <properties>
         <tests.tier>slow</tests.tier>
         <tests.tags>slow &amp; !long</tests.tags>
+        <seeds.first-only>false</seeds.first-only>
+        <tests.quiet>false</tests.quiet>
       </properties>
     </profile>
     <profile>
@@ -1106,6 +1113,8 @@
       <properties>
         <tests.tier>long</tests.tier>
         <tests.tags>long | seeded</tests.tags>
+        <seeds.first-only>false</seeds.first-only>
+        <tests.quiet>false</tests.quiet>
       </properties>
     </profile>
     <profile>
@@ -1114,6 +1123,8 @@
       <properties>
         <tests.tier>fast-and-slow</tests.tier>
         <tests.tags>!long</tests.tags>
+        <seeds.first-only>false</seeds.first-only>
+        <tests.quiet>false</tests.quiet>
       </properties>
     </profile>
     <profile>
@@ -1136,6 +1147,8 @@
       <properties>
         <tests.tier>named</tests.tier>
         <tests.tags></tests.tags>
+        <seeds.first-only>false</seeds.first-only>
+        <tests.quiet>false</tests.quiet>
         <argLine></argLine>
       </properties>
     </profile>

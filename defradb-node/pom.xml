@@ -13,6 +13,7 @@
 
   <properties>
     <module.name>defradb.node</module.name>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

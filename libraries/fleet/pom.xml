@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>defradb.fleet</module.name>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

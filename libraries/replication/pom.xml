@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>defradb.replication</module.name>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>

@@ -15,6 +15,7 @@
   <properties>
     <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <maven.install.skip>true</maven.install.skip>
+    <forkCount>2</forkCount>
   </properties>
 
   <dependencies>
@@ -226,7 +227,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Nodes start in half the time with archives of loaded classes; fifty requests load most of them. The fast tests start no node processes. -->
+        <!-- Nodes start in half the time with archives of loaded classes; fifty requests load most of them. The fast tier starts only one node process. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>

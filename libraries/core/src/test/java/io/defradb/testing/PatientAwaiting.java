@@ -7,7 +7,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Sets the default timeout of {@code await()}, because its ten seconds are too short for a busy
- * machine. Only a failing test waits that long.
+ * machine. Only a failing test waits that long. The first polls come early, because most conditions
+ * hold within milliseconds.
  */
 public final class PatientAwaiting implements BeforeAllCallback {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -15,5 +16,7 @@ public final class PatientAwaiting implements BeforeAllCallback {
   @Override
   public void beforeAll(ExtensionContext context) {
     Awaitility.setDefaultTimeout(PATIENCE);
+    Awaitility.setDefaultPollInterval(
+        (count, last) -> Duration.ofMillis(Math.min(10L * count, 100)));
   }
 }

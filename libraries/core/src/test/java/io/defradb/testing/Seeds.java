@@ -27,6 +27,7 @@ public @interface Seeds {
 
   int first() default 1;
 
+  /** The number of seeds in CI. A plain {@code mvn verify} runs only the first seed. */
   int count();
 
   /** Supplies the seeds to JUnit. */
@@ -34,8 +35,8 @@ public @interface Seeds {
     @Override
     protected Stream<Arguments> provideArguments(
         ParameterDeclarations parameters, ExtensionContext context, Seeds seeds) {
-      return SeedRange.of(seeds.name(), seeds.first(), seeds.count()).stream()
-          .mapToObj(Arguments::of);
+      int count = Boolean.getBoolean("seeds.first-only") ? 1 : seeds.count();
+      return SeedRange.of(seeds.name(), seeds.first(), count).stream().mapToObj(Arguments::of);
     }
   }
 }
