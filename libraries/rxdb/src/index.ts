@@ -40,7 +40,8 @@ export async function replicateDefraDB(options: ReplicationOptions): Promise<Rep
     replicated.delete(database);
     throw error;
   });
-  const replication = new Replication(database, journal, options, () =>
+  const storageToken = await database.storageToken;
+  const replication = new Replication(database, storageToken, journal, options, () =>
     replicated.delete(database),
   );
   database.onClose.push(() => replication.stop());

@@ -53,7 +53,7 @@ const SCHEMA: RxJsonSchema<Item> = {
   required: ["id", "isProblem", "json"],
 };
 
-/** Stores the feed position, the unacknowledged batch and the problems in a collection. */
+/** Stores the user, the feed position, the unacknowledged batch and the problems in a collection. */
 export class Journal {
   private constructor(
     private readonly database: RxDatabase,
@@ -104,6 +104,16 @@ export class Journal {
     return this.put({ id, isProblem: false, json: JSON.stringify(state) }, false);
   }
 
+  /** Returns the stored state, which is that of the first tab if several try to save one. */
+  async saveIfAbsent<T>(id: string, state: T): Promise<T> {
+    const document = documentOf({ id, isProblem: false, json: JSON.stringify(state) }, false);
+    const [error] = (await this.storage.bulkWrite([{ document }], NAME)).error;
+    if (error !== undefined && error.status !== 409) {
+      throw failureOf(error);
+    }
+    return error === undefined ? state : JSON.parse(error.documentInDb.json);
+  }
+
   report(problem: Problem): Promise<void> {
     return this.put({ id: problem.id, isProblem: true, json: JSON.stringify(problem) }, false);
   }
@@ -124,17 +134,19 @@ export class Journal {
     if ((previous?.json ?? "") === item.json) {
       return;
     }
-    const document = {
-      ...item,
-      _deleted: isDeleted,
-      _attachments: {},
-      _rev: "",
-      _meta: { lwt: 1 },
-    };
+    const document = documentOf(item, isDeleted);
     const [error] = (await storage.bulkWrite([{ previous, document }], NAME)).error;
     const isDismissedTwice = isDeleted && error?.status === 409 && error.documentInDb._deleted;
     if (error !== undefined && !isDismissedTwice) {
-      throw new Error(`RxDB has rejected a write to ${NAME} with status ${error.status}`);
+      throw failureOf(error);
     }
   }
+}
+
+function documentOf(item: Item, isDeleted: boolean) {
+  return { ...item, _deleted: isDeleted, _attachments: {}, _rev: "", _meta: { lwt: 1 } };
+}
+
+function failureOf({ status }: { status: number }): Error {
+  return new Error(`RxDB has rejected a write to ${NAME} with status ${status}`);
 }

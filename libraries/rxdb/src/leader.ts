@@ -1,12 +1,13 @@
 import type { RxCollection } from "rxdb";
 import { Inbox } from "./inbox.js";
+import type { Stored } from "./instance.js";
 import type { Journal } from "./journal.js";
 import { LocalCollection } from "./local.js";
 import { requireMigrated } from "./migration.js";
 import { type NodeApi, NodeError } from "./node.js";
+import { pause } from "./pause.js";
 import { Pull } from "./pull.js";
 import { Push } from "./push.js";
-import type { Stored } from "./storage.js";
 
 /** The state of a replication. */
 export interface Status {
@@ -94,7 +95,7 @@ export class Leader {
         done();
       }
       if (this.pull.isCurrent() && !(await this.pull.follow(this.waitMs, this.interrupt.signal))) {
-        await this.pause(this.waitMs);
+        await pause(this.waitMs, this.interrupt.signal);
       }
     } catch (error) {
       if (stopped.aborted) {
@@ -108,7 +109,7 @@ export class Leader {
         done(message);
       }
       const backoffMs = Math.min(BACKOFF_MAX_MS, BACKOFF_MIN_MS * 2 ** this.failures++);
-      await this.pause(backoffMs * (0.5 + Math.random() / 2));
+      await pause(backoffMs * (0.5 + Math.random() / 2), this.interrupt.signal);
     }
   }
 
@@ -143,16 +144,5 @@ export class Leader {
     );
     const pending = counts.reduce((sum, count) => sum + count, 0);
     this.onStatus({ ...this.state, pending, denied: this.pull.denied() });
-  }
-
-  private pause(ms: number): Promise<void> {
-    const { signal } = this.interrupt;
-    return new Promise((resolve) => {
-      const timer = setTimeout(resolve, signal.aborted ? 0 : ms);
-      signal.addEventListener("abort", () => {
-        clearTimeout(timer);
-        resolve();
-      });
-    });
   }
 }

@@ -7,10 +7,11 @@ import {
   type RxJsonSchema,
   type RxStorageDefaultCheckpoint,
 } from "rxdb";
+import type { Stored } from "./instance.js";
 import type { Layout } from "./layout.js";
 import { type Entry, hasEdits, remoteOf, type Write } from "./merge.js";
 import { type Rewrites, redoRewrites, undoRewrites } from "./rewrites.js";
-import { DEFRADB, type Stored, trackingOf, type Version, writeRows } from "./storage.js";
+import { DEFRADB, trackingOf, type Version, writeRows } from "./storage.js";
 import { isEqual, isSameValue, pick, type Values } from "./values.js";
 
 /** The optional property in which the application gets the node's `_docID`. */

@@ -7,13 +7,14 @@ import {
 } from "rxdb";
 import { getOldCollectionMeta, type RxMigrationState } from "rxdb/plugins/migration-schema";
 import { firstValueFrom, NEVER, skipWhile } from "rxjs";
+import type { Instance, Stored } from "./instance.js";
 import { Journal, type Problem } from "./journal.js";
 import { LocalCollection } from "./local.js";
 import { type Entry, hasEdits } from "./merge.js";
 import { Migrator } from "./migrator.js";
 import type { PullState } from "./pull.js";
 import type { PushState } from "./push.js";
-import { DEFRADB, type Instance, type Stored, writeRows } from "./storage.js";
+import { DEFRADB, writeRows } from "./storage.js";
 import { changedFields, isEqual, pick } from "./values.js";
 
 const PAGE_DOCUMENTS = 200;

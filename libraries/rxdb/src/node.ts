@@ -1,6 +1,6 @@
 import type { Values } from "./values.js";
 
-/** A bearer token, or a function that returns the current one before each request. */
+/** A bearer token, or a function that returns the current one before each request and write. */
 export type Token = string | (() => string | undefined | Promise<string | undefined>);
 
 /** A collection as `GET /collections` describes it. */
@@ -59,6 +59,13 @@ export class NodeError extends Error {
   }
 }
 
+/** Returns the caller's principal if a request has failed because it has no role on the node. */
+export function userWithoutRole(error: unknown): string | undefined {
+  return error instanceof NodeError
+    ? /(did:.*) has no role on this node/.exec(error.message)?.[1]
+    : undefined;
+}
+
 /** The time after which a request without any sign of life is given up. */
 const IDLE_MS = 60_000;
 
@@ -73,6 +80,11 @@ export class NodeApi {
     private readonly token: Token | undefined,
     private readonly stopped: AbortSignal,
   ) {}
+
+  /** Returns the caller's principal, which is empty without a login. */
+  async caller(): Promise<string> {
+    return (await this.json<{ principal: string }>("node/caller")).principal;
+  }
 
   collections(): Promise<CollectionDescription[]> {
     return this.json("collections");

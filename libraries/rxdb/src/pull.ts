@@ -1,7 +1,7 @@
 import type { Inbox } from "./inbox.js";
 import type { Journal, Problem } from "./journal.js";
 import { Layout } from "./layout.js";
-import { type NodeApi, NodeError, type Page } from "./node.js";
+import { type NodeApi, NodeError, type Page, userWithoutRole } from "./node.js";
 import type { Values } from "./values.js";
 
 const PAGE_ENTRIES = 200;
@@ -61,7 +61,7 @@ export class Pull {
   async describe(): Promise<void> {
     this.isBehind = true;
     const descriptions = await this.node.collections().catch(async (error) => {
-      if (error instanceof NodeError && /has no role on this node/.test(error.message)) {
+      if (userWithoutRole(error) !== undefined) {
         this.state.snapshots = {};
         await this.save();
         await Promise.all([...this.inboxes.values()].map((inbox) => inbox.retain(new Set())));

@@ -1,5 +1,6 @@
 import type { Inbox } from "./inbox.js";
 import type { Journal, Problem } from "./journal.js";
+import { OtherUserError } from "./login.js";
 import { hasEdits, type Outcome, receive, remoteOf, settle, type Write } from "./merge.js";
 import { type NodeApi, NodeError } from "./node.js";
 import type { Pull } from "./pull.js";
@@ -151,8 +152,8 @@ export class Push {
     const client = crypto.randomUUID();
     const { user } = await this.node.send(client, 0, "");
     if (this.state !== undefined && this.state.user !== user) {
-      const owner = this.state.user || "the anonymous user";
-      throw new Error(`the database belongs to ${owner}: use one database for each login`);
+      // A login by a certificate or a cookie can change while the token stays the same.
+      throw new OtherUserError(this.state.user, user);
     }
     return this.save({ user, client, number: 0, batch: this.state?.batch });
   }

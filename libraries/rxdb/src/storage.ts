@@ -3,10 +3,10 @@ import {
   getPrimaryFieldOfPrimaryKey,
   normalizeMangoQuery,
   prepareQuery,
-  type RxDocumentData,
   type RxStorage,
-  type RxStorageInstance,
 } from "rxdb";
+import type { Instance, Stored } from "./instance.js";
+import { RemovalWatch } from "./removal.js";
 import type { Rewrites } from "./rewrites.js";
 import type { Values } from "./values.js";
 
@@ -29,8 +29,6 @@ export interface Tracking {
   settled?: string;
 }
 
-export type Stored = RxDocumentData<Values>;
-export type Instance = RxStorageInstance<Values, unknown, unknown>;
 type Row = BulkWriteRow<Values>;
 
 /** Names the state in `_meta`, the adapter's own writes, and the mark of a wrapped storage. */
@@ -74,6 +72,7 @@ export function withTracking<Internals, Options>(
     ...storage,
     async createStorageInstance(parameters) {
       const instance = await storage.createStorageInstance(parameters);
+      RemovalWatch.add(instance as unknown as Instance, parameters.databaseInstanceToken);
       protectTracking(instance as unknown as Instance);
       return instance;
     },

@@ -1,8 +1,8 @@
 import type { Connection, Stream } from "@libp2p/interface";
+import { breathe } from "../pause.js";
 import { type Block, type Blocks, below, cidOf, decodeBlock, isCommit } from "./block.js";
 import { Reader, Writer } from "./bytes.js";
 import { BLOCK_PARTS, Request, ROOTS_MAX, SUB_DAG } from "./messages.js";
-import { breathe } from "./pause.js";
 import type { Store } from "./store.js";
 import { exchange, messages, readToEnd } from "./stream.js";
 

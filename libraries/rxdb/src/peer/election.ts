@@ -1,4 +1,4 @@
-import { pause } from "./pause.js";
+import { pause } from "../pause.js";
 
 const PING_MS = 2500;
 

@@ -1,11 +1,13 @@
 import { getAllCollectionDocuments, type RxCollection, type RxDatabase } from "rxdb";
+import { OtherUserError } from "../login.js";
+import { pause } from "../pause.js";
+import { REMOVED, RemovalWatch } from "../removal.js";
 import type { Member } from "./catalog.js";
 import { UnsupportedError } from "./errors.js";
 import { signerOf } from "./identity.js";
 import { PEER } from "./mark.js";
 import { parseNodes } from "./network.js";
 import type { Peer, PeerOptions } from "./options.js";
-import { pause } from "./pause.js";
 import { TabPeer } from "./peer.js";
 import { Gates } from "./storage.js";
 import { Store } from "./store.js";
@@ -43,15 +45,17 @@ const running = new WeakSet<RxDatabase>();
 export async function startDefraDBPeer(options: PeerOptions): Promise<Peer> {
   requireKnown(options);
   const nodes = parseNodes(options.nodes);
-  if (options.identity !== undefined) {
-    signerOf(options.identity);
-  }
+  const did = options.identity === undefined ? undefined : signerOf(options.identity).did;
   if (globalThis.navigator?.locks === undefined) {
     throw new Error("a peer needs a browser, and a page from HTTPS or the loopback address");
   }
   const database: RxDatabase = options.database;
   const members = await membersOf(database);
   await requireMigrated(database, members);
+  const removal = RemovalWatch.of(database);
+  if (await removal.check()) {
+    throw new Error(REMOVED);
+  }
   if (running.has(database)) {
     throw new Error("the database has a peer in this tab; to start another, open it again");
   }
@@ -59,16 +63,29 @@ export async function startDefraDBPeer(options: PeerOptions): Promise<Peer> {
   let peer: TabPeer | undefined;
   try {
     const store = await Store.open(database.name, () => void peer?.lose());
+    if (did !== undefined) {
+      await requireOwner(store, did);
+    }
     const started = new TabPeer(store, members, nodes, options);
     peer = started;
     for (const owner of [database, ...members.map(({ collection }) => collection)]) {
       owner.onClose.push(() => started.stop());
     }
     await started.start();
+    removal.removed$.subscribe(() => void started.lose(REMOVED));
     return started;
   } catch (error) {
     running.delete(database);
     throw error;
+  }
+}
+
+/** Closes the store and throws if it belongs to another identity. */
+async function requireOwner(store: Store, did: string): Promise<void> {
+  const owner = await store.claim(did);
+  if (owner !== did) {
+    store.close();
+    throw new OtherUserError(owner, did);
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Connection } from "@libp2p/interface";
+import { pause } from "../pause.js";
 import { Audit } from "./audit.js";
 import { compareBytes, Reader, textOf, utf8 } from "./bytes.js";
 import type { Catalog } from "./catalog.js";
@@ -16,7 +17,6 @@ import {
 } from "./messages.js";
 import type { Mirror } from "./mirror.js";
 import type { LinkStatus } from "./options.js";
-import { pause } from "./pause.js";
 import { Receiver } from "./receiver.js";
 import type { Replica } from "./replica.js";
 import { Sender } from "./sender.js";

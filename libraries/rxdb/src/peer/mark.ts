@@ -1,4 +1,4 @@
-import type { Stored } from "../storage.js";
+import type { Stored } from "../instance.js";
 
 /** Names the peer's own writes, and the property of `_meta` that has a document's mark. */
 export const PEER = "defradbPeer";

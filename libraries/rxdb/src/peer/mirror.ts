@@ -6,14 +6,14 @@ import {
   type RxCollection,
   type RxStorageDefaultCheckpoint,
 } from "rxdb";
+import type { Instance, Stored } from "../instance.js";
 import { DOC_ID } from "../local.js";
-import type { Instance, Stored } from "../storage.js";
+import { breathe } from "../pause.js";
 import { changedFields, isSameDocument, pick, type Values } from "../values.js";
 import { messageOf } from "./errors.js";
 import type { Loss } from "./loss.js";
 import { markOf, PEER, type Writer, writerOf } from "./mark.js";
 import { type PeerProblem, problemOf } from "./options.js";
-import { breathe } from "./pause.js";
 import type { Replica } from "./replica.js";
 import type { Change, StoredDocument } from "./store.js";
 import type { Type } from "./type.js";

@@ -3,6 +3,7 @@ import { peerIdFromPrivateKey } from "@libp2p/peer-id";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import type { RxCollection } from "rxdb";
 import { BehaviorSubject, distinctUntilChanged, filter, type Observable, of, Subject } from "rxjs";
+import { pause } from "../pause.js";
 import { isEqual, type Values } from "../values.js";
 import { Catalog, type Member } from "./catalog.js";
 import { cidsOf } from "./document.js";
@@ -19,7 +20,6 @@ import type {
   PeerState,
   PeerStatus,
 } from "./options.js";
-import { pause } from "./pause.js";
 import { hashOfSum, Replica } from "./replica.js";
 import { recorderOf } from "./storage.js";
 import type { Store } from "./store.js";
@@ -163,8 +163,8 @@ export class TabPeer implements Peer {
   }
 
   /** Ends the peer because its store is gone. */
-  lose(): Promise<void> {
-    return this.end("failed", "the browser has removed the storage; reload the page");
+  lose(cause = "the browser has removed the storage; reload the page"): Promise<void> {
+    return this.end("failed", cause);
   }
 
   private async end(state: PeerState, cause: string): Promise<void> {

@@ -1,4 +1,5 @@
 import type { Connection } from "@libp2p/interface";
+import { breathe } from "../pause.js";
 import { type Block, type Blocks, verifyBlock } from "./block.js";
 import type { Catalog } from "./catalog.js";
 import { cidsOf, merge } from "./document.js";
@@ -8,7 +9,6 @@ import { lossOf } from "./loss.js";
 import type { Chain } from "./messages.js";
 import type { Mirror } from "./mirror.js";
 import { type PeerProblem, problemOf } from "./options.js";
-import { breathe } from "./pause.js";
 import { changeOf, type Replica } from "./replica.js";
 import type { Change, StoredDocument } from "./store.js";
 import { predecessorsOf } from "./writes.js";

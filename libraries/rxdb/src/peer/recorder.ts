@@ -1,11 +1,11 @@
 import type { BulkWriteRow, RxStorageWriteError } from "rxdb";
+import { type Instance, rejection, type Stored } from "../instance.js";
 import { DOC_ID } from "../local.js";
-import type { Instance, Stored } from "../storage.js";
+import { breathe } from "../pause.js";
 import type { Values } from "../values.js";
 import { messageOf } from "./errors.js";
 import type { Signer } from "./identity.js";
 import type { Mirror, Slot } from "./mirror.js";
-import { breathe } from "./pause.js";
 import type { Relations } from "./relations.js";
 import type { Replica } from "./replica.js";
 import type { Change } from "./store.js";
@@ -13,22 +13,6 @@ import { Writes } from "./writes.js";
 
 type Row = BulkWriteRow<Values>;
 type WriteError = RxStorageWriteError<Values>;
-
-/**
- * Returns the error of a write that has changed nothing. RxDB's queue of incremental writes would
- * stop for good if a write threw it.
- */
-export function rejection(instance: Instance, row: Row, id: string, cause: unknown): WriteError {
-  return {
-    status: 422,
-    isError: true,
-    documentId: id,
-    writeRow: row,
-    schema: instance.schema,
-    validationErrors: [{ field: "", message: messageOf(cause) }],
-    context: "defradb",
-  };
-}
 
 /** Stores the application's writes to one collection: first as commits, and then in RxDB. */
 export class Recorder {
@@ -80,7 +64,7 @@ export class Recorder {
           accepted.set(documentId, [row, mirror.documentOf(row.document, values)]);
           changes.push(...(change ? [change] : []));
         } catch (error) {
-          errors.push(rejection(instance, row, documentId, error));
+          errors.push(rejection(instance, row, messageOf(error)));
         }
         await breathe();
       }

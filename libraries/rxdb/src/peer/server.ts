@@ -1,5 +1,6 @@
 import type { Stream } from "@libp2p/interface";
 import { filter, type Observable } from "rxjs";
+import { breathe, pause } from "../pause.js";
 import { below, isCommit, readBlock } from "./block.js";
 import { join, Reader, textOf, utf8, Writer } from "./bytes.js";
 import type { Catalog } from "./catalog.js";
@@ -15,7 +16,6 @@ import {
   writeChains,
   writePage,
 } from "./messages.js";
-import { breathe, pause } from "./pause.js";
 import type { Store, StoredDocument } from "./store.js";
 import { closeWrite, readToEnd, send } from "./stream.js";
 import { docIDOf } from "./value.js";

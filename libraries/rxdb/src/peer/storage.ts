@@ -1,14 +1,10 @@
-import {
-  addRxPlugin,
-  getPrimaryFieldOfPrimaryKey,
-  type RxCollection,
-  type RxPlugin,
-  type RxStorage,
-} from "rxdb";
+import { addRxPlugin, type RxCollection, type RxPlugin, type RxStorage } from "rxdb";
 import { BehaviorSubject, filter, firstValueFrom, throwError, timeout } from "rxjs";
-import type { Instance } from "../storage.js";
+import { type Instance, rejection } from "../instance.js";
+import { RemovalWatch } from "../removal.js";
+import { messageOf } from "./errors.js";
 import { PEER } from "./mark.js";
-import { type Recorder, rejection } from "./recorder.js";
+import type { Recorder } from "./recorder.js";
 import { Store } from "./store.js";
 
 /** The longest time for which a write waits for the peer's start, and for its first sync. */
@@ -75,6 +71,7 @@ export function withDefraDBPeer<Internals, Options>(
     ...storage,
     async createStorageInstance(parameters) {
       const instance = await storage.createStorageInstance(parameters);
+      RemovalWatch.add(instance as unknown as Instance, parameters.databaseInstanceToken);
       if (Object.hasOwn(types, parameters.collectionName)) {
         const gate: Gate = new BehaviorSubject<Recorder | Error | undefined>(undefined);
         intercept(instance as unknown as Instance, gate);
@@ -87,7 +84,6 @@ export function withDefraDBPeer<Internals, Options>(
 }
 
 function intercept(instance: Instance, gate: Gate): void {
-  const primaryKey = getPrimaryFieldOfPrimaryKey(instance.schema.primaryKey);
   const bulkWrite = instance.bulkWrite.bind(instance);
   instance.bulkWrite = async (rows, context) => {
     const isMigration = context === MIGRATION && instance.schema.version > 0 && !gate.value;
@@ -99,7 +95,7 @@ function intercept(instance: Instance, gate: Gate): void {
       return { error: await recorder.write(instance, rows, (it) => bulkWrite(it, context)) };
     } catch (cause) {
       return {
-        error: rows.map((it) => rejection(instance, it, `${it.document[primaryKey]}`, cause)),
+        error: rows.map((it) => rejection(instance, it, messageOf(cause))),
       };
     }
   };

@@ -136,6 +136,17 @@ export class Store {
     await this.database.put("settings", value, name);
   }
 
+  /** Makes a DID the user of the store unless it has one, and returns its user. */
+  async claim(did: string): Promise<string> {
+    const claim = async (transaction: Transaction) => {
+      const settings = transaction.objectStore("settings");
+      const owner = ((await settings.get("owner")) as string | undefined) ?? did;
+      await settings.put(owner, "owner");
+      return owner;
+    };
+    return (await this.setting<string>("owner")) ?? this.write(claim);
+  }
+
   async totals(): Promise<Totals> {
     return (await this.setting<Totals>("totals")) as Totals;
   }
