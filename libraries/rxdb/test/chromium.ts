@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
 import { existsSync } from "node:fs";
+import { createServer } from "node:http";
 import { delimiter, join } from "node:path";
+import type { TestContext } from "node:test";
+import { build } from "esbuild";
 import { chromium, type Page } from "playwright-core";
-import { eventually } from "./node.js";
+import { eventually, listen } from "./node.js";
 
 /** Starts Chromium. Its WebRTC connections use the loopback address, and no multicast DNS. */
 export function launch() {
@@ -16,6 +20,34 @@ export function launch() {
     "--disable-features=WebRtcHideLocalIpsWithMdns",
   ];
   return chromium.launch({ executablePath, args });
+}
+
+const bundles = new Map<string, string>();
+
+/** Bundles a module for a page. Its exports become the properties of a global variable. */
+export async function bundle(entry: string, globalName?: string): Promise<string> {
+  const options = { entryPoints: [entry], bundle: true, globalName };
+  const text =
+    bundles.get(entry) ?? (await build({ ...options, write: false })).outputFiles[0]?.text ?? "";
+  bundles.set(entry, text);
+  return text;
+}
+
+/** Stops a tab in a synchronous request, and returns the function that lets it continue. */
+export async function freeze(t: TestContext, page: Page): Promise<() => Promise<void>> {
+  const server = createServer();
+  const url = `http://127.0.0.1:${await listen(server)}`;
+  t.after(() => server.close().closeAllConnections());
+  const frozen = page.evaluate((target) => {
+    const request = new XMLHttpRequest();
+    request.open("GET", target, false);
+    request.send();
+  }, url);
+  const [, response] = await once(server, "request");
+  return () => {
+    response.setHeader("Access-Control-Allow-Origin", "*").end();
+    return frozen;
+  };
 }
 
 /** Returns the tasks that a page shows. */

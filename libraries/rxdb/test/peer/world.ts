@@ -7,9 +7,8 @@ import { type AddressInfo, connect, createServer as createTcpServer, type Socket
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { build } from "esbuild";
 import type { Browser, BrowserContext, Page } from "playwright-core";
-import { launch } from "../chromium.js";
+import { bundle, launch } from "../chromium.js";
 import { eventually, freePort, listen, PROGRAM } from "../node.js";
 import type { App, Settings } from "./site.js";
 
@@ -324,17 +323,6 @@ export class World {
       return expected.map(({ docID: _, ...values }) => values);
     });
   }
-}
-
-/** Bundles a module for a page. Its exports become the properties of a global variable. */
-export async function bundle(entry: string, globalName?: string): Promise<string> {
-  const { outputFiles } = await build({
-    entryPoints: [entry],
-    bundle: true,
-    write: false,
-    globalName,
-  });
-  return outputFiles[0]?.text ?? "";
 }
 
 export const world = new World();

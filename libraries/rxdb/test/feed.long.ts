@@ -4,7 +4,7 @@ import { describe, it } from "node:test";
 import { addType, Device, onNode, twoDevices } from "./device.js";
 import { eventually, node } from "./node.js";
 
-export function feedTests(): void {
+export default function feedTests(): void {
   describe("change feed", () => {
     it("follows changes, and keeps no values of a deleted or erased document", async (t) => {
       const { type, ann, bob } = await twoDevices(t);

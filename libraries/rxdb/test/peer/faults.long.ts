@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
-import { once } from "node:events";
 import { cp, rename, rm } from "node:fs/promises";
-import { createServer } from "node:http";
 import { it } from "node:test";
-import { eventually, listen } from "../node.js";
+import { freeze } from "../chromium.js";
+import { eventually } from "../node.js";
 import { world } from "./world.js";
 
 const { node } = world;
 
-export function faultTests(): void {
+export default function faultTests(): void {
   it("reports the unconfirmed writes of evicted storage", async () => {
     const type = await world.addType();
     const tab = await world.join(type);
@@ -99,23 +98,13 @@ export function faultTests(): void {
     const follower = await leader.another();
     await leader.insert({ id: "before" });
     await world.converged(type, leader, follower);
-    const server = createServer();
-    const url = `http://127.0.0.1:${await listen(server)}`;
-    t.after(() => server.close().closeAllConnections());
 
-    // A synchronous request stops the tab until it has a response.
-    const frozen = leader.page.evaluate((target) => {
-      const request = new XMLHttpRequest();
-      request.open("GET", target, false);
-      request.send();
-    }, url);
-    const [, response] = await once(server, "request");
+    const thaw = await freeze(t, leader.page);
     await follower.insert({ id: "during" });
     await eventually(follower.sync);
 
     assert.equal((await world.converged(type, follower)).length, 2);
-    response.setHeader("Access-Control-Allow-Origin", "*").end();
-    await frozen;
+    await thaw();
     await leader.insert({ id: "after" });
     assert.equal((await world.converged(type, leader, follower)).length, 3);
   });

@@ -15,7 +15,7 @@ resources:
     relations: {owner: {types: [actor]}, reader: {types: [actor]}, auditor: {types: [actor]}}
 `;
 
-export function accessTests(): void {
+export default function accessTests(): void {
   describe("access control", () => {
     it("writes as an identity, an API key and an OIDC user that have only a role", async (t) => {
       const type = await addType();

@@ -45,7 +45,7 @@ async function loseResponse(device: Device): Promise<void> {
   device.onWritten = () => true;
 }
 
-export function migrationTests(): void {
+export default function migrationTests(): void {
   describe("migrations", () => {
     it("sends no value of a strategy, as a writer or as a reader", async (t) => {
       const { type, ann, bob } = await twoDevices(t, "priority: String");

@@ -2,10 +2,9 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { it, type TestContext } from "node:test";
-import { build } from "esbuild";
 import type { BrowserContext } from "playwright-core";
 import { serveExample } from "../example/server.js";
-import { add, awaitStatus, launch, rename, shown, task } from "./chromium.js";
+import { add, awaitStatus, bundle, launch, rename, shown, task } from "./chromium.js";
 import { addType, onNode } from "./device.js";
 import { eventually, node } from "./node.js";
 
@@ -15,22 +14,17 @@ async function launchFor(t: TestContext) {
   return browser;
 }
 
-export function browserTest(): void {
+export default function browserTest(): void {
   it("migrates tombstones and unsent writes in IndexedDB", async (t) => {
     const type = await addType("done: Boolean");
-    const { outputFiles } = await build({
-      entryPoints: ["test/versions.ts"],
-      bundle: true,
-      write: false,
-      globalName: "versions",
-    });
+    const content = await bundle("test/versions.ts", "versions");
     const site = createServer((_, response) => response.end("")).listen(node.pagePort, "127.0.0.1");
     t.after(() => site.close().closeAllConnections());
     const page = await (await launchFor(t)).newPage();
     const target = JSON.stringify({ url: node.url, token: await node.apiKey("versions"), type });
     const run = async (version: string) => {
       await page.goto(`http://127.0.0.1:${node.pagePort}`);
-      await page.addScriptTag({ content: outputFiles[0]?.text });
+      await page.addScriptTag({ content });
       return page.evaluate(`versions.${version}(${target})`);
     };
 

@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { it } from "node:test";
+import { bundle } from "../chromium.js";
 import { eventually } from "../node.js";
-import { bundle, PeerNode, type Tab, world } from "./world.js";
+import { PeerNode, type Tab, world } from "./world.js";
 
 const { node } = world;
 
@@ -32,7 +33,7 @@ async function awaitProblem(tab: Tab, kind: string, message: RegExp): Promise<vo
   });
 }
 
-export function limitTests(): void {
+export default function limitTests(): void {
   it("rejects policies, lenses, branchable collections and filters by name", async () => {
     const identity = join(node.root, "owner.json");
     await writeFile(identity, await node.run("identity", "new"), { mode: 0o600 });

@@ -5,7 +5,7 @@ import { node } from "./node.js";
 
 const TEXT = { type: "string" };
 
-export function valueTests(): void {
+export default function valueTests(): void {
   describe("values", () => {
     it("carries large integers, dates and JSON exactly", async (t) => {
       const fields =

@@ -19,7 +19,7 @@ function generator(seed: number) {
   };
 }
 
-export function meshTests(): void {
+export default function meshTests(): void {
   it("passes a commit through a neighbour, with its author's signature", async () => {
     const type = await world.addType();
     const identity = JSON.parse(await node.run("identity", "new"));
