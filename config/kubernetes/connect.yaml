@@ -14,14 +14,14 @@ spec:
   config:
     exactly.once.source.support: enabled
   build:
-    output: {type: docker, image: registry.example/defradb-connect:0.2.0}
+    output: {type: docker, image: registry.example/defradb-connect:0.4.0}
     plugins:
       - name: defradb-source
         artifacts:
-          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-source-0.2.0.zip"}
+          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-source-0.4.0.zip"}
       - name: defradb-sink
         artifacts:
-          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-sink-0.2.0.zip"}
+          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-sink-0.4.0.zip"}
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnector

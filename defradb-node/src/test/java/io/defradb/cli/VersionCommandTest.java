@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.cli.command.Console;
 import io.defradb.cli.command.Dispatcher;
+import io.defradb.replication.service.PeerNetwork;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -19,6 +20,14 @@ class VersionCommandTest {
   private static final String JAVA = System.getProperty("java.version");
 
   @TempDir Path folder;
+
+  @Test
+  void givenABuild_whenAskedForItsVersion_thenItIsTheNumberThatPeersGet() throws Exception {
+    JsonNode version = new ObjectMapper().readTree(run("version", "--format", "json"));
+
+    assertThat(version.path("release").asText().replaceFirst("-.*", ""))
+        .isEqualTo(PeerNetwork.VERSION);
+  }
 
   @Test
   void givenABuild_whenAskedForItsVersion_thenReleaseCommitAndJavaAreNamed() throws Exception {

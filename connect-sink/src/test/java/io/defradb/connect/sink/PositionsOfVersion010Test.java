@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A sink resumes at a position that version 0.1.0 (commit 2f4f5245) stored in the node. */
+/** A sink resumes at a position that version 0.1.0 stored in the node. */
 class PositionsOfVersion010Test {
   private static final TopicPartition PARTITION = new TopicPartition("orders", 0);
 

@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A task resumes at every kind of offset that version 0.1.0 (commit 2f4f5245) left in Connect's
- * topic. The texts were written by its classes and Connect's JSON converter.
+ * A task resumes at every kind of offset that version 0.1.0 left in Connect's topic. The texts were
+ * written by its classes and Connect's JSON converter.
  */
 class StoredOffsetsTest {
   private static final String PARTITION =

@@ -3,6 +3,7 @@ package io.defradb.node.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.cli.Main;
+import io.defradb.replication.service.PeerNetwork;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ enum NodeProgram {
   RELEASE_0_1_1("0.1.1", "4233b825"),
   RELEASE_0_2_0("0.2.0", "1eb69326"),
   RELEASE_0_3_0("0.3.0", "2fd514cf"),
-  CURRENT("current", "");
+  CURRENT(PeerNetwork.VERSION, "");
 
   private static final String BRIEF_PROCESS = "-XX:TieredStopAtLevel=1";
 
@@ -29,6 +30,10 @@ enum NodeProgram {
   /** Returns the given release and all later ones. */
   static List<NodeProgram> releasesFrom(NodeProgram oldest) {
     return List.of(values()).subList(oldest.ordinal(), CURRENT.ordinal());
+  }
+
+  String version() {
+    return version;
   }
 
   boolean isAtLeast(NodeProgram release) {
@@ -64,6 +69,6 @@ enum NodeProgram {
 
   @Override
   public String toString() {
-    return version;
+    return this == CURRENT ? "current" : version;
   }
 }

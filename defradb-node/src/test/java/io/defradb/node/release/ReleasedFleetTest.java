@@ -83,6 +83,11 @@ record ReleasedFleetTest(String role, NodeProgram joining, NodeProgram founding)
   }
 
   @Test
+  void givenAMemberOfAnotherVersion_whenItReports_thenTheHubShowsItsRelease() {
+    FleetFile.awaitVersion(hub, memberName, joining.version());
+  }
+
+  @Test
   void givenAFilteredFlow_whenBothWrite_thenADeviceHasOnlyTheDocumentsOfItsSite() throws Exception {
     hub.create(NOBODY, "Task", "name:'far',site:'south',count:1");
     String near = hub.create(NOBODY, "Task", "name:'near',site:'north',count:2");

@@ -2,6 +2,7 @@ package io.defradb.node.release;
 
 import static io.defradb.node.release.NodeProgram.CURRENT;
 import static io.defradb.node.release.NodeProgram.RELEASE_0_1_0;
+import static io.defradb.node.release.NodeProgram.RELEASE_0_3_0;
 import static io.defradb.node.release.Staff.ANN;
 import static io.defradb.node.testing.Person.NOBODY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -161,6 +162,9 @@ record ReleasedPeersTest(NodeProgram sending, NodeProgram receiving) {
       both().awaitEqual(ANN, type, FIELDS, "open a 1", "private b 2", "shared c 4");
     } else {
       Replicas.on(receiver).awaitRows(ANN, type, FIELDS, "open a 1", "shared c 4");
+    }
+    if (sending.isAtLeast(RELEASE_0_3_0) && receiving.isAtLeast(RELEASE_0_3_0)) {
+      both().awaitRows(NOBODY, type, FIELDS, "open a 1");
     }
   }
 

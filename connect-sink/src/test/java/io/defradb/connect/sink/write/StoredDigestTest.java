@@ -14,8 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Nodes store the digest of the last record. If the sink computed another digest for the same
- * record, it would consider its own topic a foreign one. The texts were computed by version 0.1.0
- * (commit 2f4f5245).
+ * record, it would consider its own topic a foreign one. The texts were computed by version 0.1.0.
  */
 class StoredDigestTest {
   @Test

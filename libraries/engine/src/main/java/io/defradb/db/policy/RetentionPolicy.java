@@ -114,7 +114,7 @@ public record RetentionPolicy(
     return confirmations == 0 ? keepers.size() : confirmations;
   }
 
-  /** Calls {@link #findMismatch}. Programs of release 1eb69326 use this name. */
+  /** Calls {@link #findMismatch}. Programs of release 0.2.0 use this name. */
   public Optional<String> misfit(CollectionVersion collection) {
     return findMismatch(collection);
   }

@@ -26,7 +26,7 @@ public record RetentionRule(
     Map<String, String> settings) {
   private static final String CONFIRMATIONS = "confirmations";
 
-  /** Marks a number of confirmations that is only for the members of release 1eb69326. */
+  /** Marks a number of confirmations that is only for the members of release 0.2.0. */
   private static final String TWO_HUBS = "twoHubs";
 
   private static final int HUBS_NEEDED = 2;
@@ -57,7 +57,7 @@ public record RetentionRule(
     return settings.containsKey(TWO_HUBS);
   }
 
-  /** Returns whether the rule has the default of release 1eb69326. */
+  /** Returns whether the rule has the default of release 0.2.0. */
   public boolean needsOneHubByDefault() {
     return !role.equals(Hub.ROLE) && !settings.containsKey(CONFIRMATIONS);
   }

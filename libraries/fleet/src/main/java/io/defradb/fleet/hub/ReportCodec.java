@@ -68,7 +68,7 @@ public final class ReportCodec {
       problems.remove(UNDELIVERED);
     }
     return new MemberReport(
-        truncate(fields.text("v"), VERSION_LENGTH_MAX),
+        version(fields),
         Math.max(0, fields.number("d")),
         truncate(fields.text("e"), TEXT_LENGTH_MAX),
         Math.max(0, fields.number("b")),
@@ -80,6 +80,14 @@ public final class ReportCodec {
         truncate(problems),
         truncate(fields.list("n", String.class)),
         account);
+  }
+
+  /**
+   * Returns the member's release. Release 0.3.0 calls itself 0.2.0, which never sends an account.
+   */
+  private static String version(Fields report) {
+    String reported = truncate(report.text("v"), VERSION_LENGTH_MAX);
+    return reported.equals("0.2.0") && report.has("A") ? "0.3.0" : reported;
   }
 
   private static List<String> truncate(List<String> sentences) {

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Reports between releases with and without accounts. */
 class ReportCodecTest {
@@ -59,6 +61,18 @@ class ReportCodecTest {
     assertThat(transfer(report).account()).isNotNull();
     assertThat(ReportCodec.encode(report).encode().length())
         .isEqualTo(ReportCodec.encode(old).encode().length() + 3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.2.0,false,0.2.0", "0.2.0,true,0.3.0", "0.4.0,true,0.4.0", "0.4.0,false,0.4.0"})
+  void givenAReportedVersion_whenDecoded_thenTheAccountTellsReleasesWithOneNumberApart(
+      String reported, boolean hasAccount, String release) {
+    MemberAccount account = hasAccount ? report(List.of(), List.of()).account() : null;
+    var report =
+        new MemberReport(
+            reported, 1, "", 0, Duration.ZERO, -1, 0, 0, 0, List.of(), List.of(), account);
+
+    assertThat(transfer(report).version()).isEqualTo(release);
   }
 
   @Test

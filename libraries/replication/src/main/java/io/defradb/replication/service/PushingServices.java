@@ -178,8 +178,8 @@ final class PushingServices implements AutoCloseable {
   }
 
   /**
-   * Release 1eb69326, which has no checks, drops a push to an erased document without saying so.
-   * Its orders are read first, so that the erasure finds the write undelivered and reports it.
+   * Release 0.2.0, which has no checks, drops a push to an erased document without saying so. Its
+   * orders are read first, so that the erasure finds the write undelivered and reports it.
    */
   private CompletionStage<?> awaitStart(Host host, PeerId peer) {
     CompletionStage<?> started = recovery.awaitStart(peer);

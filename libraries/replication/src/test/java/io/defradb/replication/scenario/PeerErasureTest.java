@@ -514,7 +514,7 @@ class PeerErasureTest extends RetentionNodes {
 
   /** Such a peer would acknowledge the push, and not say that it has dropped it. */
   @Test
-  void givenAPeerOfRelease1eb69326_whenAWriteAwaitsIt_thenItsOrdersAreReadBeforeThePush() {
+  void givenAPeerOfRelease020_whenAWriteAwaitsIt_thenItsOrdersAreReadBeforeThePush() {
     hub.removeChecks();
     restart(hub);
     List<DocId> all = IntStream.range(0, 100).mapToObj(i -> create(edge, "r" + i)).toList();

@@ -415,7 +415,7 @@ public class SimulatedNode {
     signs = false;
   }
 
-  /** Lets the increments name no run from the next start, as in the Go node and in 1eb69326. */
+  /** Lets the increments name no run from the next start, as in the Go node and in 0.2.0. */
   public void removeRuns() {
     namesRuns = false;
   }

@@ -20,7 +20,7 @@ interface FleetCases extends ConsoleCases {
           labels: {site: n % 2 ? 'south' : 'north'}, hub: n % 3 ? 'hub-a' : 'hub-b',
           lastContact: state === 'silent' ? new Date(Date.parse(time) - n * 4e5).toISOString() : time,
           report: {
-            version: '0.2.0', description: state === 'failing' ? 6 : 7,
+            version: '0.4.0', description: state === 'failing' ? 6 : 7,
             descriptionError: state === 'failing' ? arguments[0] : '',
             backlog: state === 'lagging' ? n * 3 : 0, backlogAgeSeconds: n, freeDiskBytes: n * 37e6,
             rejectedCommits: 0, sentBytes: n * 91e3, receivedBytes: n * 7e3, account: {withheld, lost: 0},

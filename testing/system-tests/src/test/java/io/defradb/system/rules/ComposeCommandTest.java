@@ -53,16 +53,16 @@ class ComposeCommandTest {
         Map.of(
             "DEFRA_KEYRING_SECRET", "a secret",
             "DEFRADB_IMAGES", "registry.example/team/",
-            "DEFRADB_VERSION", "0.2.0");
+            "DEFRADB_VERSION", "0.4.0");
     assertThat(run(release, "config", "--format", "json")).as(output("errors")).isZero();
     JsonNode services = new ObjectMapper().readTree(output("output")).get("services");
     for (String node : List.of("edge", "edge-2", "edge-3", "hub", "hub-b", "fleet")) {
       assertThat(services.at("/" + node + "/image").asText())
-          .isEqualTo("registry.example/team/defradb:0.2.0");
+          .isEqualTo("registry.example/team/defradb:0.4.0");
     }
     for (String worker : List.of("connect", "connectors")) {
       assertThat(services.at("/" + worker + "/image").asText())
-          .isEqualTo("registry.example/team/defradb-connect:0.2.0");
+          .isEqualTo("registry.example/team/defradb-connect:0.4.0");
     }
     assertThat(services.at("/edge/environment/DEFRA_KEYRING_SECRET").asText())
         .isEqualTo("a secret");

@@ -36,7 +36,7 @@ public record Eviction(
 
   /** The status that the document has at the marker's heads. The ordinals are stored. */
   public enum Status {
-    /** The markers of release 1eb69326 have no status. */
+    /** The markers of release 0.2.0 have no status. */
     UNKNOWN,
     LIVE,
     DELETED
@@ -77,7 +77,7 @@ public record Eviction(
 
   /**
    * The ordinals are stored. A return in parts is stored as RETURNING with a flag at the marker's
-   * end, because release 1eb69326 rejects a further ordinal.
+   * end, because release 0.2.0 rejects a further ordinal.
    */
   public enum State {
     EVICTED,

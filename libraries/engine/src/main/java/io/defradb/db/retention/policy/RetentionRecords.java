@@ -252,7 +252,7 @@ public final class RetentionRecords {
         .map(
             in -> {
               in.text();
-              return in.isAtEnd() ? 1 : in.varint(); // release 1eb69326 stores only the cause
+              return in.isAtEnd() ? 1 : in.varint(); // release 0.2.0 stores only the cause
             })
         .orElse(0L);
   }

@@ -145,7 +145,7 @@ public record DocumentReturns(
                 CompletableFuture.failedFuture(
                     new DefraException(
                         ErrorCode.UNAVAILABLE,
-                        "no flow sends the collection to this node, and the peer does not list what this node has written, which release 1eb69326 cannot. Fetch the documents by DocID. "
+                        "no flow sends the collection to this node, and the peer does not list what this node has written, which release 0.2.0 cannot. Fetch the documents by DocID. "
                             + KeeperClient.describe(failure))));
   }
 
