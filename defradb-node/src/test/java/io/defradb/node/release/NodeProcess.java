@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.cli.InProcessCli;
 import io.defradb.identity.Identity;
+import io.defradb.node.testing.Findings;
 import io.defradb.node.testing.Person;
 import io.defradb.node.testing.TestNodes;
 import io.defradb.testing.FreePorts;
@@ -103,7 +104,12 @@ final class NodeProcess implements AutoCloseable {
 
   /** Starts this build on the folder of the stopped node. */
   void startUpgraded(String... flags) throws IOException {
-    program = NodeProgram.CURRENT;
+    startAs(NodeProgram.CURRENT, flags);
+  }
+
+  /** Starts another program on the folder of the stopped node. */
+  void startAs(NodeProgram other, String... flags) throws IOException {
+    program = other;
     start(flags);
   }
 
@@ -223,6 +229,13 @@ final class NodeProcess implements AutoCloseable {
             assertThat(get("/erasure/orders/" + order).get("nodes").findValuesAsText("state"))
                 .filteredOn("confirmed"::equals)
                 .hasSize(count));
+  }
+
+  /** Asserts that a verification of the store has no findings. */
+  void assertIntact() throws IOException, InterruptedException {
+    assertThat(Person.NOBODY.sendRequest(host, host, "POST", "/api/v0/storage/verify", "").body())
+        .as("verification of %s", this)
+        .endsWith(Findings.NONE);
   }
 
   JsonNode get(String path) throws IOException, InterruptedException {

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.InProcessCli;
-import io.defradb.node.testing.Findings;
 import io.defradb.node.testing.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,8 +56,8 @@ class ReleaseSamplesTest {
       device.start("--peers", hub.address());
 
       new SampleFleet(hub, device).checkContinued();
-      assertIntact(hub);
-      assertIntact(device);
+      hub.assertIntact();
+      device.assertIntact();
     }
   }
 
@@ -80,7 +79,7 @@ class ReleaseSamplesTest {
 
       Replicas.on(node).awaitRows(NOBODY, "Parcel", SamplePeers.PARCEL, "sent 10.50 1");
       Replicas.on(node).awaitRows(Staff.ANN, "Employee", "name salary", "own 1", "received 2");
-      assertIntact(node);
+      node.assertIntact();
     }
   }
 
@@ -116,8 +115,8 @@ class ReleaseSamplesTest {
     try (NodeProcess peer = unpack(samples.zip("peer"), "peer")) {
       peer.start("--document-acp-type", "local", "--kms", "pubsub", "--peers", node.address());
       new SamplePeers(node, peer).checkContinued();
-      assertIntact(node);
-      assertIntact(peer);
+      node.assertIntact();
+      peer.assertIntact();
     }
   }
 
@@ -138,12 +137,5 @@ class ReleaseSamplesTest {
 
   private NodeProcess unpack(Path zip, String name) throws IOException {
     return new NodeProcess(CURRENT, SampleFiles.unpack(zip, folder.resolve(name)));
-  }
-
-  private static void assertIntact(NodeProcess node) throws IOException, InterruptedException {
-    String host = node.host();
-    assertThat(NOBODY.sendRequest(host, host, "POST", "/api/v0/storage/verify", "").body())
-        .as("verification of %s", node)
-        .endsWith(Findings.NONE);
   }
 }
