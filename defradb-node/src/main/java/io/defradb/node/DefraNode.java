@@ -1,6 +1,7 @@
 package io.defradb.node;
 
 import io.defradb.acp.NodeAccess;
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.error.DefraException;
@@ -60,6 +61,7 @@ import org.slf4j.Logger;
  * network and the HTTP API. The command line starts one per process; a program may run several,
  * each with its own directory. Safe for use by many threads.
  */
+@PublicApi
 public final class DefraNode implements AutoCloseable {
   private static final Logger LOG = Loggers.get("node");
   private static final int WARM_UP_DELAY_MILLIS = 5_000;

@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.KeyType;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * memory, serves HTTP on a free loopback port, and has neither peers nor a console. {@link
  * NodeConfig} has the settings that are missing here.
  */
+@PublicApi
 public final class DefraNodeBuilder {
   private static final int PORT_MAX = 65_535;
   private static final int TRANSACTION_RETRIES_MAX = 5;

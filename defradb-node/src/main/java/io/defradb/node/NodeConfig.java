@@ -1,6 +1,7 @@
 package io.defradb.node;
 
 import io.defradb.acp.NodeAccess;
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.KeyType;
 import io.defradb.http.acme.AcmeSettings;
 import io.defradb.http.audit.AuditSettings;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param isDevelopment allows purge, and gives a node without keyring an identity
  * @param nativeDirectory where native libraries are unpacked once; {@code null} = at every start
  */
+@PublicApi
 public record NodeConfig(
     Path rootDirectory,
     Api api,

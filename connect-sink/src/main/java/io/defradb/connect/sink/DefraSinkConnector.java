@@ -1,5 +1,6 @@
 package io.defradb.connect.sink;
 
+import io.defradb.api.PublicApi;
 import io.defradb.connect.hubs.HubGroup;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.sink.settings.SinkConfigDef;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * The Kafka Connect sink connector that writes records of Kafka topics as documents to a DefraDB
  * node. Every task gets the same settings and its own number.
  */
+@PublicApi
 public final class DefraSinkConnector extends SinkConnector {
   private static final Logger LOG = LoggerFactory.getLogger(DefraSinkConnector.class);
 

@@ -2,6 +2,7 @@ package io.defradb.connect.sink;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.api.PublicApi;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Converts records like Kafka's {@link JsonConverter}, with its settings, but keeps NaN and
  * infinite floats. Kafka's converter writes them as strings, and reads these strings as 0.
  */
+@PublicApi
 public final class NonFiniteJsonConverter implements Converter {
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -1,6 +1,7 @@
 package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.api.PublicApi;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.hubs.Hub;
 import io.defradb.connect.hubs.HubGroup;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
  * The Kafka Connect source connector that publishes the commits of a DefraDB node as change events
  * (change data capture).
  */
+@PublicApi
 public final class DefraSourceConnector extends SourceConnector {
   private static final Logger LOG = LoggerFactory.getLogger(DefraSourceConnector.class);
 

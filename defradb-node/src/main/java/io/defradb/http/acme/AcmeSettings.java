@@ -1,5 +1,6 @@
 package io.defradb.http.acme;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.net.IDN;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     = the certificates of the platform
  * @param challengeAddress the address at which requests for port 80 of the domains arrive
  */
+@PublicApi
 public record AcmeSettings(
     Path folder,
     List<String> domains,

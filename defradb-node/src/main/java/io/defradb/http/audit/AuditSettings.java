@@ -1,8 +1,10 @@
 package io.defradb.http.audit;
 
+import io.defradb.api.PublicApi;
 import java.nio.file.Path;
 
 /** The file of the audit log, and what it records. */
+@PublicApi
 public record AuditSettings(Path file, Level level) {
   /** The requests that are recorded besides rejected ones. Each level includes those before it. */
   public enum Level {

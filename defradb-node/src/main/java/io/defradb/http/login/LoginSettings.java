@@ -1,5 +1,6 @@
 package io.defradb.http.login;
 
+import io.defradb.api.PublicApi;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param trustedProxies the addresses or networks, such as {@code 10.0.0.0/8}, whose headers {@code
  *     X-Forwarded-For} and {@code X-Forwarded-Proto} are believed
  */
+@PublicApi
 public record LoginSettings(
     boolean isRequired,
     Duration tokenLifetimeMax,

@@ -1,5 +1,6 @@
 package io.defradb.http.login;
 
+import io.defradb.api.PublicApi;
 import io.defradb.client.SecureUrls;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param trusted a PEM file with the only trusted certificates; {@code null} = those of the
  *     platform
  */
+@PublicApi
 public record OidcSettings(
     String issuer, String audience, String userClaim, String rolesClaim, @Nullable Path trusted) {
   /** Throws INVALID_CONFIG for settings with which forged or foreign tokens would pass. */

@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.api.PublicApi;
 import io.defradb.multiformats.Bytes;
 import java.time.Instant;
 import java.util.List;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * @param hasLeftFilter whether this delete is an update after which the document no longer matches
  *     the filter. In a snapshot, it marks a document outside the view. The document can return
  */
+@PublicApi
 public record Change<I>(
     Kind kind,
     long seq,

@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 
 /**
@@ -11,6 +12,7 @@ import java.util.List;
  * @param newestSeq end of the log when the page was read
  * @param bytes size of the response
  */
+@PublicApi
 public record ChangePage<I>(
     String feedId,
     List<Change<I>> entries,

@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.api.PublicApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
  *     signer
  * @param filter a JSON object of GraphQL filters by collection; empty = none
  */
+@PublicApi
 public record ChangeQuery(
     String feedId,
     long since,

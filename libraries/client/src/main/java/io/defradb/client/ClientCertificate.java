@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.api.PublicApi;
 import io.defradb.text.TextEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /** Creates TLS contexts with which a client logs in to a node by a certificate. */
+@PublicApi
 public final class ClientCertificate {
   private static final Pattern SECTION =
       Pattern.compile("-----BEGIN (CERTIFICATE|PRIVATE KEY)-----([^-]*)-----END \\1-----");

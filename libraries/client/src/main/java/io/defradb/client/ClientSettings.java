@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.api.PublicApi;
 import io.defradb.proxy.HttpProxy;
 import java.net.URI;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     the platform
  * @param proxy the way to a node with an https URL; {@code null} = none
  */
+@PublicApi
 public record ClientSettings(
     URI url,
     Supplier<String> bearerToken,

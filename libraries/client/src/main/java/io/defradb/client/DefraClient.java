@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.objects.ObjectStore;
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  * the change feed. If the node is unreachable or too slow, it throws {@code UNAVAILABLE}; an error
  * response becomes a {@link NodeRefusal}. Safe for use by many threads; interruptible.
  */
+@PublicApi
 public final class DefraClient implements ObjectStore, AutoCloseable {
   static final String API = "/api/v0";
   private static final int ERROR_TEXT_MAX = 2000;

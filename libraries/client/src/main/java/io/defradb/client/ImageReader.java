@@ -1,6 +1,7 @@
 package io.defradb.client;
 
 import com.fasterxml.jackson.core.JsonParser;
+import io.defradb.api.PublicApi;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * feed's JSON into a type that the caller chooses.
  */
 @FunctionalInterface
+@PublicApi
 public interface ImageReader<I> {
   /**
    * Converts one image; {@code null} is allowed.

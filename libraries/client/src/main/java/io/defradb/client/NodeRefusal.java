@@ -2,6 +2,7 @@ package io.defradb.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.Map;
  * Thrown by the HTTP client when a DefraDB node returns an error response. {@link #answer} contains
  * further members, such as the limits of a feed.
  */
+@PublicApi
 public final class NodeRefusal extends DefraException {
   private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.identity.BearerTokens;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * sender of a request can choose freely, so each token also names the DID of the node that responds
  * at that address. Safe for use by many threads.
  */
+@PublicApi
 public final class NodeTokens implements Supplier<String> {
   /** The path below the API at which a node shows its identity to anonymous callers. */
   public static final String IDENTITY_PATH = "/node/identity";

@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.api.PublicApi;
 import io.defradb.proxy.HttpProxy;
 import java.net.URI;
 import java.time.InstantSource;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param scope empty = the provider's default
  * @param audience the parameter {@code audience}, which Auth0 needs; empty = none
  */
+@PublicApi
 public record OidcClient(URI tokenUrl, String id, String secret, String scope, String audience) {
   /** Throws {@code IllegalArgumentException} if the secret would travel unencrypted. */
   public OidcClient {

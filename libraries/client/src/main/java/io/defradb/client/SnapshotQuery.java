@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 
 /**
@@ -15,6 +16,7 @@ import java.util.List;
  * @param view the filters of the caller's copy, which {@code filter} may narrow. Documents outside
  *     them, and those that the caller may no longer read, count as deleted; empty = none do
  */
+@PublicApi
 public record SnapshotQuery(
     List<String> collections,
     int shard,

@@ -3,6 +3,7 @@ package io.defradb.client;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * in the change feed ({@link #seq}). It reads ahead by one buffer at most. For one thread; closing
  * it ends the request.
  */
+@PublicApi
 public final class SnapshotStream<I> implements AutoCloseable {
   private final InputStream body;
   private final JsonParser lines;

@@ -1,5 +1,6 @@
 package io.defradb.client;
 
+import io.defradb.api.PublicApi;
 import io.defradb.text.TextEncoding;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Creates TLS contexts that trust only the certificates of a PEM file: the node's own, or that of
  * the authority that signed it.
  */
+@PublicApi
 public final class TrustedCertificates {
   private TrustedCertificates() {}
 

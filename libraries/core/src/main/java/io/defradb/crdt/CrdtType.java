@@ -1,11 +1,13 @@
 package io.defradb.crdt;
 
+import io.defradb.api.PublicApi;
 import java.util.Optional;
 
 /**
  * The CRDT types that decide how concurrent writes to a field merge, such as last-writer-wins
  * register and counter. Each has a number in schema texts and a name in SDL.
  */
+@PublicApi
 public enum CrdtType {
   NONE(0, "none"),
   LWW(1, "lww"),

@@ -1,5 +1,6 @@
 package io.defradb.crypto;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
@@ -7,6 +8,7 @@ import io.defradb.error.ErrorCode;
  * The algorithms of the key pairs that identify users and sign commits, such as secp256k1 and
  * Ed25519.
  */
+@PublicApi
 public enum KeyType {
   SECP256K1("secp256k1", "ES256K"),
   ED25519("ed25519", "EdDSA"),

@@ -1,5 +1,6 @@
 package io.defradb.crypto;
 
+import io.defradb.api.PublicApi;
 import io.defradb.multiformats.Bytes;
 import java.util.random.RandomGenerator;
 
@@ -8,6 +9,7 @@ import java.util.random.RandomGenerator;
  *
  * <p>{@link #raw()} has 32 bytes for secp256k1 and 64 (seed, then public key) for Ed25519.
  */
+@PublicApi
 public sealed interface PrivateKey extends Signer permits Secp256k1PrivateKey, Ed25519PrivateKey {
   Bytes raw();
 

@@ -1,5 +1,6 @@
 package io.defradb.crypto;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
@@ -13,6 +14,7 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
  * @param raw canonical form: 33 bytes, compressed, for secp256k1 and secp256r1; 32 bytes for
  *     Ed25519
  */
+@PublicApi
 public record PublicKey(KeyType type, Bytes raw) {
 
   /** Creates a key from canonical bytes that are known to be valid. */

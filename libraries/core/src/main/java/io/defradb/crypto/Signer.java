@@ -1,9 +1,12 @@
 package io.defradb.crypto;
 
+import io.defradb.api.PublicApi;
+
 /**
  * Creates digital signatures with one private key, and provides the matching public key. Safe for
  * use by many threads.
  */
+@PublicApi
 public interface Signer {
   /** Returns the public key that verifies the signatures. Its type determines the algorithm. */
   PublicKey publicKey();

@@ -1,5 +1,6 @@
 package io.defradb.document;
 
+import io.defradb.api.PublicApi;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The record accepts any text, because a request may name a document that cannot exist. {@link
  * DocIds} parses and derives DocIDs.
  */
+@PublicApi
 public record DocId(String text) implements Comparable<DocId> {
   @Override
   public int compareTo(DocId other) {

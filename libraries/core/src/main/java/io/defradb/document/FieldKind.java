@@ -1,5 +1,6 @@
 package io.defradb.document;
 
+import io.defradb.api.PublicApi;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Each has a number in descriptions and hashed schema texts. Relations have {@code
  * schema.SchemaFieldKind}.
  */
+@PublicApi
 public enum FieldKind {
   ID(1, "ID", null, false),
   BOOLEAN(2, "Boolean", null, false),

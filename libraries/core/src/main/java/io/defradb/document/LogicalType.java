@@ -1,5 +1,6 @@
 package io.defradb.document;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.Arrays;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param scale the digits of a number after its point; {@code null} if they vary, and for other
  *     types
  */
+@PublicApi
 public record LogicalType(Base base, int size, @Nullable Integer scale) {
   /** The digits of a nanosecond. */
   public static final int FRACTION_DIGITS_MAX = 9;

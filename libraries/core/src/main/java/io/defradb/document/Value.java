@@ -1,5 +1,6 @@
 package io.defradb.document;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * <p>DateTime, Blob and ID values are {@link Text} and keep their written form. All numbers inside
  * a JSON value are {@link Float64}. A missing value is {@link Null}, never a Java null.
  */
+@PublicApi
 public sealed interface Value {
 
   /** The kinds of values, for exhaustive switches. */

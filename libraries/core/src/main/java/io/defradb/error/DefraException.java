@@ -1,5 +1,6 @@
 package io.defradb.error;
 
+import io.defradb.api.PublicApi;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * exception as its cause {@code <text>: <cause's message>. Key: value}. This is the Go node's
  * format, which clients parse.
  */
+@PublicApi
 public class DefraException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,5 +1,7 @@
 package io.defradb.error;
 
+import io.defradb.api.PublicApi;
+
 /**
  * Stable identifiers of errors in logs, metrics and HTTP responses. New ones may be added; existing
  * ones are never renamed or reused.
@@ -7,6 +9,7 @@ package io.defradb.error;
  * <p>A code identifies the kind of failure. Users read the text of the exception, because one code
  * can have several texts.
  */
+@PublicApi
 public enum ErrorCode {
   // Missing, or not visible to the caller.
   COLLECTION_NOT_FOUND(Category.NOT_FOUND),

@@ -1,5 +1,6 @@
 package io.defradb.identity;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.HexText;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
@@ -11,6 +12,7 @@ import java.util.random.RandomGenerator;
  * The credentials with which a user or node signs commits and bearer tokens: a private key and its
  * decentralized identifier (DID).
  */
+@PublicApi
 public record Identity(PrivateKey privateKey, String did) {
 
   public static Identity of(PrivateKey privateKey) {

@@ -1,5 +1,6 @@
 package io.defradb.logging;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import java.time.Duration;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.slf4j.Logger;
  * <p>The name of a task describes its work, as in "Flushing the store". It begins the log message
  * and labels the metric, so it must be a constant. Thread-safe.
  */
+@PublicApi
 public final class TaskFailures {
   private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
 

@@ -1,10 +1,12 @@
 package io.defradb.multiformats;
 
+import io.defradb.api.PublicApi;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 
 /** An immutable byte array. Ordered as unsigned bytes; a prefix comes before longer arrays. */
+@PublicApi
 public final class Bytes implements Comparable<Bytes> {
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 

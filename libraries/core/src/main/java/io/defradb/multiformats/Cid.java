@@ -1,5 +1,6 @@
 package io.defradb.multiformats;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * bytes {@code 01 <codec> 12 20 <32 bytes>}. Its text is {@code b} and lower-case base32 without
  * padding. Ordered by text, where {@code 2} to {@code 7} come before {@code a}.
  */
+@PublicApi
 public record Cid(int codec, Bytes digest) implements Comparable<Cid> {
   /** The codec of blocks. */
   public static final int DAG_CBOR = 0x71;

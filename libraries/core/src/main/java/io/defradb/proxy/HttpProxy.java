@@ -1,5 +1,6 @@
 package io.defradb.proxy;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.math.BigInteger;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param user empty = the proxy needs no password
  * @param exceptions the items of {@code NO_PROXY}
  */
+@PublicApi
 public record HttpProxy(
     String host, int port, String user, String password, List<String> exceptions) {
   private static final Pattern URL =

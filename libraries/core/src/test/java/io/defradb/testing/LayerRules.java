@@ -69,7 +69,8 @@ public abstract class LayerRules {
           "multiformats",
           "text",
           "error",
-          "file");
+          "file",
+          "api");
 
   protected JavaClasses classes;
   private Map<String, List<Dependency>> dependenciesByTargetPackage;
@@ -125,6 +126,7 @@ public abstract class LayerRules {
                 .and(
                     JavaClass.Predicates.resideOutsideOfPackages(
                         "io.defradb.libp2p..",
+                        "io.defradb.api..",
                         "io.defradb.error..",
                         "io.defradb.logging..",
                         "io.defradb.proxy..",

@@ -1,5 +1,7 @@
 package io.defradb.embedded;
 
+import io.defradb.api.PublicApi;
+
 /**
  * A resume token for the change feed of an embedded database, which marks where a subscription
  * starts. Store its text to continue there after a restart.
@@ -7,6 +9,7 @@ package io.defradb.embedded;
  * @param text {@code oldest}, {@code newest}, or the position of a change. Its form is that of the
  *     event IDs of a node
  */
+@PublicApi
 public record ChangePosition(String text) {
   /**
    * The position before the oldest change that is stored completely. Changes are kept for seven

@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedReader;
 import io.defradb.event.EventBus;
@@ -16,6 +17,7 @@ import java.util.concurrent.TimeUnit;
  * changes in commit order. Holds at most a few of them in memory. For one thread at a time, but
  * another one may close it.
  */
+@PublicApi
 public final class ChangeSubscription implements OpenResources.Resource {
   private final EmbeddedDatabase database;
   private final FeedReader reader;

@@ -1,6 +1,7 @@
 package io.defradb.embedded;
 
 import io.defradb.acp.Principal;
+import io.defradb.api.PublicApi;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.RetentionStatus;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * database.retention().policy("Reading").evictAfter(Duration.ofDays(7)).keeper(hubId).apply();
  * }</pre>
  */
+@PublicApi
 public final class DatabaseRetention {
   private final Retention retention;
   private final OpenResources open;

@@ -1,6 +1,7 @@
 package io.defradb.embedded;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.api.PublicApi;
 import io.defradb.db.Transaction;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * executes GraphQL requests. Requests run either in a transaction of their own ({@link
  * EmbeddedDatabase}) or together in one ({@link EmbeddedTransaction}).
  */
+@PublicApi
 public abstract sealed class DatabaseSession implements ObjectStore
     permits EmbeddedDatabase, EmbeddedTransaction {
   private final RequestServices services;

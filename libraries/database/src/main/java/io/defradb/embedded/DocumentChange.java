@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.api.PublicApi;
 import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param commit CID of the commit
  * @param time when the change was applied to this database
  */
+@PublicApi
 public record DocumentChange(
     ChangePosition position,
     Type type,

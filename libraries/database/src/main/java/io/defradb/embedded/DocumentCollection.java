@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.json.JsonDocuments;
 import io.defradb.document.JsonText;
 import io.defradb.error.DefraException;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>All methods throw a {@link DefraException} if the collection does not exist.
  */
+@PublicApi
 public final class DocumentCollection {
   private final DatabaseSession session;
   private final String name;

@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.RetryingTransactions;
 import io.defradb.db.Transaction;
 import io.defradb.db.backup.UnfinishedExports;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  */
+@PublicApi
 public final class EmbeddedDatabase extends DatabaseSession implements AutoCloseable {
   /**
    * Maximum number of repetitions of a request if others change the same documents at the same

@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.backup.UnfinishedExports;
 import io.defradb.db.feed.Feed;
 import io.defradb.ddl.CollectionEditor;
@@ -29,6 +30,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Configures and opens an {@link EmbeddedDatabase}. */
+@PublicApi
 public final class EmbeddedDatabaseBuilder {
   private static final Set<Integer> AES_BYTES = Set.of(16, 24, 32);
 

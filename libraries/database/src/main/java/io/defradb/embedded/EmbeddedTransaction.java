@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * rejected unless the program has read the errors of each failed response. Its methods may be
  * called by several threads, which wait for each other.
  */
+@PublicApi
 public final class EmbeddedTransaction extends DatabaseSession implements OpenResources.Resource {
   private final Transaction transaction;
   private final OpenResources open;

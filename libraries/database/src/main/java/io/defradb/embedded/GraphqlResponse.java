@@ -1,6 +1,7 @@
 package io.defradb.embedded;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.api.PublicApi;
 import io.defradb.json.PlainJson;
 import io.defradb.multiformats.Bytes;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The response to a GraphQL request: its data, or the errors. */
+@PublicApi
 public final class GraphqlResponse {
   private static final byte[] FAILURE = "{\"errors\"".getBytes(StandardCharsets.US_ASCII);
 

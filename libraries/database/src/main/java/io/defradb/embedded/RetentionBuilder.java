@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionPolicy.Option;
 import io.defradb.db.retention.RetentionStatus;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Builds the retention policy of one collection. A policy needs an age, a filter, a size or a
  * length of history. It also needs a keeper, unless unconfirmed data may be lost. Not thread-safe.
  */
+@PublicApi
 public final class RetentionBuilder {
   private final DatabaseRetention target;
   private final String collection;

@@ -1,5 +1,6 @@
 package io.defradb.embedded;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 
@@ -7,6 +8,7 @@ import io.defradb.error.ErrorCode;
  * Thrown if a transaction was discarded because others changed the same documents at the same time.
  * Repeat the whole transaction: it can succeed on the new state.
  */
+@PublicApi
 public final class TransactionConflictException extends DefraException {
   private static final long serialVersionUID = 1L;
 

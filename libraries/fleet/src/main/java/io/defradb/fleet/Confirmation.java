@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.stream.Collectors;
  * Says whether an operation may strand writes that a member has not delivered. An operation that
  * lacks a required confirmation throws {@code STRANDS_DATA} and changes nothing.
  */
+@PublicApi
 public enum Confirmation {
   /** The operation proceeds only if the hub can rule out that it strands writes. */
   REQUIRED_IF_POSSIBLE,

@@ -1,6 +1,7 @@
 package io.defradb.fleet;
 
 import io.defradb.acp.Principal;
+import io.defradb.api.PublicApi;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
  * #status}, {@link #check} and {@link #join}, they throw unless the node is a hub or, for {@link
  * #plan} and {@link #apply}, belongs to no fleet yet.
  */
+@PublicApi
 public interface Fleet {
   /** Returns what {@link #apply} would do with the text of a {@code fleet.yaml}. */
   Plan plan(String yaml, Principal caller);

@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import io.defradb.replication.CheckReport;
 import java.util.Comparator;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Map;
  * @param absentHubs the hubs of the description that have not joined or are revoked. They are no
  *     members, so they do not change the result
  */
+@PublicApi
 public record FleetCheck(List<Comparison> comparisons, List<String> absentHubs) {
 
   /** The summary of one or more comparisons. The last constant that applies is reported. */

@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 
 /**
@@ -12,6 +13,7 @@ import java.util.List;
  * @param members sorted by name
  * @param rejectedConnections the connections that this node has not admitted since its start
  */
+@PublicApi
 public record FleetStatus(
     String name,
     String id,

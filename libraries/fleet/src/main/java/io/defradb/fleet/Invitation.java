@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
  * @param token the secret text for {@code defradb start --join}
  * @param strandings what the token strands when the device with its name redeems it
  */
+@PublicApi
 public record Invitation(
     String token, String role, int uses, Instant expiry, List<Stranding> strandings) {
   /** Creates an invitation that strands nothing. */

@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.PendingDocuments;
 import io.defradb.replication.Acknowledgements;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *     changes from a device. A report has up to {@link #NEIGHBOURS_MAX}
  * @param mark {@code null} unless a device has sent the report, and has undelivered writes
  */
+@PublicApi
 public record MemberAccount(
     List<AccountEntry> entries,
     List<Warning> warnings,

@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import java.util.Map;
 import java.util.Set;
 
@@ -9,6 +10,7 @@ import java.util.Set;
  * @param name the name or peer ID of the device
  * @param role empty = the role stays
  */
+@PublicApi
 public record MemberChange(
     String name, String role, Map<String, String> labels, Set<String> removedLabels) {
   /** Copies the collections. */

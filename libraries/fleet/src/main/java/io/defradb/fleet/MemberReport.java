@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     others that were outside their filters, a sentence each
  * @param account {@code null} if the member's release cannot say what is withheld or lost
  */
+@PublicApi
 public record MemberReport(
     String version,
     long description,

@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param findings why the member is lagging or its state is unknown, or what this hub finds wrong
  *     with it, a sentence each
  */
+@PublicApi
 public record MemberStatus(
     String name,
     String peerId,

@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  * @param strandings up to 100 members whose undelivered writes the changes can strand
  * @param warnings a sentence for each risk of the description, also if the file changes nothing
  */
+@PublicApi
 public record Plan(
     String fleet,
     long number,

@@ -1,5 +1,6 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.account.NewestCommit;
 import java.util.List;
 
@@ -10,6 +11,7 @@ import java.util.List;
  * @param number rises with each such report. It is on the device's disk before the report is sent,
  *     so only an older copy of the store has a lower number
  */
+@PublicApi
 public record ReportMark(long number, List<NewestCommit> commits) {
   /** Copies the list. */
   public ReportMark {

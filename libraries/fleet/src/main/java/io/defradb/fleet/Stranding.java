@@ -1,5 +1,7 @@
 package io.defradb.fleet;
 
+import io.defradb.api.PublicApi;
+
 /**
  * A member whose undelivered writes an operation can keep from their destination.
  *
@@ -7,4 +9,5 @@ package io.defradb.fleet;
  * @param documents the number of documents in the member's last report; 0 if it is unknown
  * @param message sentences for the operator, which begin with the member's name
  */
+@PublicApi
 public record Stranding(String member, boolean isKnown, long documents, String message) {}

@@ -1,5 +1,6 @@
 package io.defradb.junit;
 
+import io.defradb.api.PublicApi;
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.node.DefraNode;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * class and of its nested classes share one node and its documents. With an instance field, each
  * test has a new node.
  */
+@PublicApi
 public final class NodeExtension
     implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
   private final String types;

@@ -1,5 +1,6 @@
 package io.defradb.libp2p;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.error.DefraException;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>No method but {@link #close} blocks. The futures fail with {@code DefraException}s and
  * complete on an event loop, so actions that depend on them must not block.
  */
+@PublicApi
 public final class Libp2p implements AutoCloseable {
   private final TcpHost tcp;
   private final BaseProtocols base;

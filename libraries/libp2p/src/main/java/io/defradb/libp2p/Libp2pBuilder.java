@@ -1,5 +1,6 @@
 package io.defradb.libp2p;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.libp2p.address.Multiaddr;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Configures and starts a {@link Libp2p} peer. Without any setting, the peer has a new key, does
  * not listen, and supports identify, ping and connections through relays.
  */
+@PublicApi
 public final class Libp2pBuilder {
   private static final int LOOPS_MAX = 4;
 

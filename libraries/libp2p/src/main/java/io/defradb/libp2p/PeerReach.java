@@ -1,5 +1,6 @@
 package io.defradb.libp2p;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * its addresses in other networks, is reachable through relays, and replaces relayed connections by
  * direct ones. Thread-safe.
  */
+@PublicApi
 public final class PeerReach implements AutoCloseable {
   /** Pause between checks whether this machine has got other addresses. */
   private static final String REFRESH = "Refreshing the listen addresses";

@@ -1,5 +1,6 @@
 package io.defradb.libp2p;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.host.DnsaddrResolver;
@@ -41,6 +42,7 @@ import org.slf4j.Logger;
  * resolution, and owns its threads. It has no protocols yet. {@link Libp2p} adds the usual ones;
  * use this class to choose clock, threads and protocols.
  */
+@PublicApi
 public final class TcpHost implements AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
 

@@ -1,5 +1,6 @@
 package io.defradb.acp;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.Set;
@@ -8,6 +9,7 @@ import java.util.Set;
  * The collections that a caller may read and write, by name. The policy of a collection applies in
  * addition. The right to write without the right to read allows only the creation of documents.
  */
+@PublicApi
 public interface CollectionRights {
   /** The name that stands for every collection. */
   String EVERY = "*";

@@ -1,5 +1,6 @@
 package io.defradb.acp;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Instant;
@@ -48,6 +49,7 @@ public final class NodeAccess {
   }
 
   /** The operations that need a relation to the node. The names are values of a setting. */
+  @PublicApi
   public enum Scope {
     /** Access control itself and purge, as in the Go node. */
     ACCESS,

@@ -1,5 +1,6 @@
 package io.defradb.acp;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param token the bearer token that has proved the DID, for access control outside the node;
  *     {@code null} = none. It is neither compared nor shown
  */
+@PublicApi
 public record Principal(
     String did, boolean isTrusted, CollectionRights rights, @Nullable String token) {
   public static final Principal ANONYMOUS = new Principal("");

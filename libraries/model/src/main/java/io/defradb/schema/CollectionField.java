@@ -1,5 +1,6 @@
 package io.defradb.schema;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.Value;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     when it is added later, even if that field does not name the relation
  * @param deprecation why clients should no longer use the field; null if it is not deprecated
  */
+@PublicApi
 public record CollectionField(
     String name,
     SchemaFieldKind kind,

@@ -1,5 +1,6 @@
 package io.defradb.schema;
 
+import io.defradb.api.PublicApi;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     if the numbers are the positions. All versions of a collection share one number per field
  *     name
  */
+@PublicApi
 public record CollectionVersion(
     String name,
     String versionId,

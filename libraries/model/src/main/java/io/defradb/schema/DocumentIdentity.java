@@ -1,5 +1,6 @@
 package io.defradb.schema;
 
+import io.defradb.api.PublicApi;
 import io.defradb.document.DecimalStrings;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -21,6 +22,7 @@ import java.util.stream.Stream;
  * @param decimals the String fields whose values are compared and added as numbers
  * @param logicalTypes the types that limit the values of fields
  */
+@PublicApi
 public record DocumentIdentity(
     List<String> key, List<String> generated, List<String> decimals, LogicalTypes logicalTypes) {
   public static final DocumentIdentity NONE =

@@ -1,5 +1,6 @@
 package io.defradb.schema;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 
 /**
@@ -9,6 +10,7 @@ import java.util.List;
  * @param read empty if every reader of the document may read the field
  * @param update includes the right to read the field
  */
+@PublicApi
 public record FieldPolicy(String read, String update) {
   /** Returns whether the value is hidden from some readers of the document, and so encrypted. */
   public boolean isSecret() {

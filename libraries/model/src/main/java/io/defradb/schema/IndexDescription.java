@@ -1,5 +1,6 @@
 package io.defradb.schema;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 
 /**
@@ -8,6 +9,7 @@ import java.util.List;
  *
  * @param id number of the index in its collection, from 1
  */
+@PublicApi
 public record IndexDescription(String name, int id, List<IndexedField> fields, boolean isUnique) {
   public record IndexedField(String name, boolean isDescending) {}
 

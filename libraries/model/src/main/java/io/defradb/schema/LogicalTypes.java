@@ -1,5 +1,6 @@
 package io.defradb.schema;
 
+import io.defradb.api.PublicApi;
 import io.defradb.document.LogicalType;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
  *
  * @param byField sorted by name
  */
+@PublicApi
 public record LogicalTypes(Map<String, LogicalType> byField) {
   public static final LogicalTypes NONE = new LogicalTypes(Map.of());
 

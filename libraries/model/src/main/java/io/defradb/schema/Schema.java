@@ -1,5 +1,6 @@
 package io.defradb.schema;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 import java.util.Optional;
 
@@ -7,6 +8,7 @@ import java.util.Optional;
  * The name and fields of one version of a document collection, the part of its definition that is
  * identical on every node. Its version ID is a hash of it.
  */
+@PublicApi
 public record Schema(String root, String versionId, String name, List<SchemaField> fields) {
   public Schema {
     fields = List.copyOf(fields);

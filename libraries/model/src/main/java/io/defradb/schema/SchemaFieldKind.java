@@ -1,5 +1,6 @@
 package io.defradb.schema;
 
+import io.defradb.api.PublicApi;
 import io.defradb.document.FieldKind;
 import java.util.Optional;
 
@@ -7,6 +8,7 @@ import java.util.Optional;
  * The data type of a field in a collection's schema: a scalar, an array, or a relation to a
  * collection.
  */
+@PublicApi
 public sealed interface SchemaFieldKind {
 
   /** A value or an array of values. */

@@ -1,5 +1,6 @@
 package io.defradb.objects;
 
+import io.defradb.api.PublicApi;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -8,6 +9,7 @@ import java.lang.annotation.Target;
 /** Names the collection of a class. The default is the simple name of the class. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
+@PublicApi
 public @interface CollectionName {
   /** The name of the collection and its type. */
   String value();

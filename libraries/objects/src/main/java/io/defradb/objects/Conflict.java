@@ -1,5 +1,6 @@
 package io.defradb.objects;
 
+import io.defradb.api.PublicApi;
 import java.util.AbstractList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param fields the names of the fields in conflict, sorted
  * @param isDeleted whether the values have lost because the object was deleted
  */
+@PublicApi
 public record Conflict<T>(T kept, T lost, List<String> fields, boolean isDeleted) {
   public Conflict {
     fields = fields instanceof Fields ? fields : List.copyOf(fields);

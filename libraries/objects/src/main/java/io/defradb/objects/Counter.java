@@ -1,5 +1,6 @@
 package io.defradb.objects;
 
+import io.defradb.api.PublicApi;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -8,4 +9,5 @@ import java.lang.annotation.Target;
 /** Marks a number whose concurrent changes on several nodes are added up. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.FIELD, ElementType.METHOD})
+@PublicApi
 public @interface Counter {}

@@ -1,10 +1,12 @@
 package io.defradb.objects;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A condition on objects, created by {@link Filters}. */
+@PublicApi
 public sealed interface Filter<T> {
   /** Requires both conditions. */
   default Filter<T> and(Filter<T> other) {

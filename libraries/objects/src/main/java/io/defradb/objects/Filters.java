@@ -1,5 +1,6 @@
 package io.defradb.objects;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Creates conditions for {@link Query#where}. A null property equals null, and fails every other
  * comparison.
  */
+@PublicApi
 public final class Filters {
   private Filters() {}
 

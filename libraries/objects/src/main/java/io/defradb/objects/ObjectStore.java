@@ -1,6 +1,7 @@
 package io.defradb.objects;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.defradb.api.PublicApi;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A database that stores objects: an embedded database, the client of a node, or a transaction of
  * either.
  */
+@PublicApi
 public interface ObjectStore {
   /**
    * Returns the collection of a record or bean class. It creates the type, or adds the fields and

@@ -1,5 +1,6 @@
 package io.defradb.objects;
 
+import io.defradb.api.PublicApi;
 import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
@@ -7,6 +8,7 @@ import org.jspecify.annotations.Nullable;
  * A property of a stored class, written as a reference to its accessor: {@code Inspection::status}.
  */
 @FunctionalInterface
+@PublicApi
 public interface Property<T, V extends @Nullable Object> extends Serializable {
   /** Returns the value that an object has. */
   @Nullable V get(T object);

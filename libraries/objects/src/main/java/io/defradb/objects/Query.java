@@ -1,5 +1,6 @@
 package io.defradb.objects;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import java.util.List;
 import java.util.Optional;
@@ -9,6 +10,7 @@ import java.util.function.Consumer;
  * An immutable selection of objects. Every failure throws a {@link
  * io.defradb.error.DefraException}.
  */
+@PublicApi
 public interface Query<T> {
   /** Adds a condition, see {@link Filters}. */
   Query<T> where(Filter<T> filter);

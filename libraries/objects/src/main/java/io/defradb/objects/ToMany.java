@@ -1,6 +1,7 @@
 package io.defradb.objects;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.defradb.api.PublicApi;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The objects whose {@link ToOne} links to this object. It stores nothing: to add an object, save
  * it with that link. All instances are therefore equal. Immutable.
  */
+@PublicApi
 public final class ToMany<T> {
   private final Supplier<Query<T>> query;
   private final @Nullable List<T> loaded;

@@ -2,6 +2,7 @@ package io.defradb.objects;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.defradb.api.PublicApi;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A link to an object of another collection, which is loaded on request. A property without a link
  * is null. Links are equal if they name the same ID. Immutable.
  */
+@PublicApi
 public final class ToOne<T> {
   private final @Nullable Object id;
   private final String docId;

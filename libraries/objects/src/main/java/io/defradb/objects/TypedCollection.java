@@ -1,5 +1,6 @@
 package io.defradb.objects;
 
+import io.defradb.api.PublicApi;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * {@link io.defradb.error.DefraException}. A composite ID is given as a list, in the order of the
  * properties. Thread-safe.
  */
+@PublicApi
 public interface TypedCollection<T> extends Query<T> {
   /** Returns the name of the collection. */
   String name();

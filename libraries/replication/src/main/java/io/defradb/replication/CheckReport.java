@@ -1,5 +1,6 @@
 package io.defradb.replication;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.Map;
  * @param findings some or all of the counted documents, sorted by kind and DocID
  * @param unverified the reasons why a part of the collection was not verified
  */
+@PublicApi
 public record CheckReport(
     String collection,
     long documents,

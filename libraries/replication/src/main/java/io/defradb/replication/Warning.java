@@ -1,5 +1,6 @@
 package io.defradb.replication;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.migrate.StrayLens;
@@ -20,6 +21,7 @@ import java.util.List;
  * @param detail what has happened to the last of them, and the remedy
  * @param since when the first of them was found
  */
+@PublicApi
 public record Warning(
     String cause,
     String collection,

@@ -1,5 +1,6 @@
 package io.defradb.spring;
 
+import io.defradb.api.PublicApi;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -12,6 +13,7 @@ import org.springframework.context.annotation.Bean;
 /** Adds the health indicator {@code defradb} to the actuator of Spring Boot 4. */
 @AutoConfiguration
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
+@PublicApi
 public final class Boot4HealthAutoConfiguration {
   Boot4HealthAutoConfiguration() {}
 

@@ -1,6 +1,7 @@
 package io.defradb.spring;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.defradb.api.PublicApi;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -17,6 +18,7 @@ import tools.jackson.databind.module.SimpleModule;
  */
 @AutoConfiguration
 @ConditionalOnClass(JacksonModule.class)
+@PublicApi
 public final class Boot4JsonAutoConfiguration {
   Boot4JsonAutoConfiguration() {}
 

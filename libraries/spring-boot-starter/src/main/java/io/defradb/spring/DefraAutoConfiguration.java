@@ -1,5 +1,6 @@
 package io.defradb.spring;
 
+import io.defradb.api.PublicApi;
 import io.defradb.client.DefraClient;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
@@ -25,6 +26,7 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
  */
 @AutoConfiguration
 @EnableConfigurationProperties({DefraProperties.class, DefraSyncProperties.class})
+@PublicApi
 public final class DefraAutoConfiguration {
   DefraAutoConfiguration() {}
 

@@ -1,5 +1,6 @@
 package io.defradb.spring;
 
+import io.defradb.api.PublicApi;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncStatus;
@@ -16,6 +17,7 @@ import org.springframework.context.annotation.Bean;
 /** Adds gauges for each embedded database and each sync, with the bean's name as a tag. */
 @AutoConfiguration
 @ConditionalOnClass(MeterBinder.class)
+@PublicApi
 public final class DefraMetricsAutoConfiguration {
   DefraMetricsAutoConfiguration() {}
 

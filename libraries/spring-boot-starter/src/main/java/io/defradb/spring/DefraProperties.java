@@ -1,5 +1,6 @@
 package io.defradb.spring;
 
+import io.defradb.api.PublicApi;
 import io.defradb.client.ClientSettings;
 import io.defradb.client.DefraClient;
 import io.defradb.client.NodeTokens;
@@ -37,6 +38,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     platform's.
  */
 @ConfigurationProperties("defradb")
+@PublicApi
 public record DefraProperties(
     @Nullable String directory,
     boolean inMemory,

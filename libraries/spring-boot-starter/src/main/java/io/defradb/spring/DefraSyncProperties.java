@@ -1,5 +1,6 @@
 package io.defradb.spring;
 
+import io.defradb.api.PublicApi;
 import io.defradb.embedded.EmbeddedDatabase;
 import io.defradb.embedded.sync.SyncBuilder;
 import io.defradb.error.DefraException;
@@ -30,6 +31,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *     Later starts ignore the used token, and it may then be empty.
  */
 @ConfigurationProperties(DefraSyncProperties.PREFIX)
+@PublicApi
 public record DefraSyncProperties(
     @DefaultValue("true") boolean enabled,
     @DefaultValue List<String> peers,

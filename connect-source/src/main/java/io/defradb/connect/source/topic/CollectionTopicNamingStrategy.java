@@ -1,11 +1,13 @@
 package io.defradb.connect.source.topic;
 
+import io.defradb.api.PublicApi;
 import java.util.Map;
 
 /**
  * The source connector's default topic naming, with one Kafka topic per collection: {@code
  * <topic.prefix>.<collection>}. The separator is {@code topic.delimiter}.
  */
+@PublicApi
 public class CollectionTopicNamingStrategy implements TopicNamingStrategy {
   private String prefix = "";
   private String delimiter = ".";

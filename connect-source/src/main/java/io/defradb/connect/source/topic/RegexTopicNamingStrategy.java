@@ -1,5 +1,6 @@
 package io.defradb.connect.source.topic;
 
+import io.defradb.api.PublicApi;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -11,6 +12,7 @@ import org.apache.kafka.common.config.ConfigException;
  * completely becomes {@code topic.replacement}, in which {@code $1} stands for the first group. So
  * several collections can share a topic.
  */
+@PublicApi
 public final class RegexTopicNamingStrategy extends CollectionTopicNamingStrategy {
   private Pattern regex = Pattern.compile("");
   private String replacement = "";

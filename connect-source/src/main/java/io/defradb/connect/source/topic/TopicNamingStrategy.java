@@ -1,5 +1,6 @@
 package io.defradb.connect.source.topic;
 
+import io.defradb.api.PublicApi;
 import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.config.ConfigDef;
 
@@ -10,6 +11,7 @@ import org.apache.kafka.common.config.ConfigDef;
  * connector including defaults. Methods must always return the same result for the same argument,
  * because schemas are named after topics, too. Safe for use by many threads after configuration.
  */
+@PublicApi
 public interface TopicNamingStrategy extends Configurable {
 
   /**

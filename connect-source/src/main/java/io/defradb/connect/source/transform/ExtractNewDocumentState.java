@@ -1,5 +1,6 @@
 package io.defradb.connect.source.transform;
 
+import io.defradb.api.PublicApi;
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.record.EventMapper;
@@ -33,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * after the change. It has the settings of Debezium's transform of this name. Values other than
  * change events, such as heartbeats and tombstones, stay unchanged. For one thread.
  */
+@PublicApi
 public final class ExtractNewDocumentState<R extends ConnectRecord<R>>
     implements Transformation<R>, Versioned {
   private static final String DELETES = "delete.tombstone.handling.mode";

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.transform;
 
+import io.defradb.api.PublicApi;
 import io.defradb.connect.settings.Version;
 import io.defradb.document.DateTimes;
 import io.defradb.error.DefraException;
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
  * tombstones are cleanups without a message. Records that are not document events, such as
  * heartbeats, stay unchanged. For one thread.
  */
+@PublicApi
 public final class OutboxRouter<R extends ConnectRecord<R>>
     implements Transformation<R>, Versioned {
   private static final Logger LOG = LoggerFactory.getLogger(OutboxRouter.class);

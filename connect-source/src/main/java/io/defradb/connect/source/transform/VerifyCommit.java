@@ -1,5 +1,6 @@
 package io.defradb.connect.source.transform;
 
+import io.defradb.api.PublicApi;
 import io.defradb.connect.settings.AllowedValues;
 import io.defradb.connect.settings.Version;
 import io.defradb.connect.source.record.EventMapper;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * {@code defradb.verified}. Tombstones stay unchanged; in the source, so do other records of the
  * connector, such as heartbeats.
  */
+@PublicApi
 public final class VerifyCommit<R extends ConnectRecord<R>>
     implements Transformation<R>, Versioned {
   private static final Logger LOG = LoggerFactory.getLogger(VerifyCommit.class);

@@ -1,5 +1,6 @@
 package io.defradb.embedded.sync;
 
+import io.defradb.api.PublicApi;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -9,6 +10,7 @@ import java.util.function.Consumer;
  * background until it or its database is closed. Its progress is stored in the database.
  * Thread-safe.
  */
+@PublicApi
 public interface Sync extends AutoCloseable {
   /** Returns the current status. */
   SyncStatus status();

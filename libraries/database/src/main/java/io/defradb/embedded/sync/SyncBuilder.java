@@ -1,5 +1,6 @@
 package io.defradb.embedded.sync;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member of a fleet names neither peers nor collections, see {@link #join}.
  */
+@PublicApi
 public final class SyncBuilder {
   private static final String ALL = "{}";
 

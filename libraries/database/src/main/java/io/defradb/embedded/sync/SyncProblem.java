@@ -1,5 +1,7 @@
 package io.defradb.embedded.sync;
 
+import io.defradb.api.PublicApi;
+
 /**
  * A problem or warning of a sync. It contains no values of documents.
  *
@@ -10,6 +12,7 @@ package io.defradb.embedded.sync;
  * @param docId empty if the problem does not concern a single document
  * @param message the cause, the place and the remedy
  */
+@PublicApi
 public record SyncProblem(
     String peer, String cause, String collection, String docId, String message) {
   @Override

@@ -1,5 +1,6 @@
 package io.defradb.embedded.sync;
 
+import io.defradb.api.PublicApi;
 import io.defradb.multiformats.Bytes;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerKey {@code null} = the key that is stored in the database
  * @param joinToken the secret token of an invitation to a fleet; {@code null} = none
  */
+@PublicApi
 public record SyncSettings(
     List<String> peers,
     List<String> listenAddresses,

@@ -1,5 +1,6 @@
 package io.defradb.embedded.sync;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 
 /**
@@ -12,6 +13,7 @@ import java.util.List;
  *     by itself
  * @param warnings results that the application may not expect. They do not stop the sync
  */
+@PublicApi
 public record SyncStatus(
     State state,
     int pending,

@@ -1,5 +1,6 @@
 package io.defradb.embedded.sync;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 
 /**
@@ -11,6 +12,7 @@ import java.util.List;
  * @param docIds some of the documents
  * @param remedy what has happened, and what can be done
  */
+@PublicApi
 public record UndeliveredWrites(
     boolean isLost,
     String reason,

@@ -1,5 +1,6 @@
 package io.defradb.db.account;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.log.ByteSink;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
@@ -19,6 +20,7 @@ import java.util.Locale;
  * @param acknowledgedSeq the end of the node's log when an earlier entry for this reason and
  *     collection was acknowledged; 0 if none was
  */
+@PublicApi
 public record AccountEntry(
     State state,
     String reason,

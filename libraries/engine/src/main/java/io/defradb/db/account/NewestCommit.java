@@ -1,5 +1,6 @@
 package io.defradb.db.account;
 
+import io.defradb.api.PublicApi;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 
@@ -10,6 +11,7 @@ import io.defradb.multiformats.Cid;
  * @param reason the label of the entry's reason; {@link #PENDING} for a backlog
  * @param collection its name
  */
+@PublicApi
 public record NewestCommit(String reason, String collection, DocId docId, Cid cid) {
   /** Stands for the reason of a backlog. */
   public static final String PENDING = "";

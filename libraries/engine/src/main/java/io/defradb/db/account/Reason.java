@@ -1,5 +1,6 @@
 package io.defradb.db.account;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.account.AccountEntry.State;
 import java.util.Arrays;
 import java.util.Locale;
@@ -9,6 +10,7 @@ import java.util.Optional;
  * The reason why an accepted write is withheld or lost. Its label is stored, sent to hubs and used
  * in metrics, so a constant is never renamed.
  */
+@PublicApi
 public enum Reason {
   OUTSIDE_FILTER(
       State.WITHHELD,

@@ -1,5 +1,6 @@
 package io.defradb.db.policy;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param connector the source connector, of this node or a keeper, that must have delivered the
  *     data; empty = none
  */
+@PublicApi
 public record RetentionPolicy(
     @Nullable Duration evictAfter,
     String filter,

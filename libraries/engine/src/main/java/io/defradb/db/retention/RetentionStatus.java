@@ -1,5 +1,6 @@
 package io.defradb.db.retention;
 
+import io.defradb.api.PublicApi;
 import io.defradb.db.policy.RetentionPolicy;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import java.util.Map;
  * @param problems keepers that cannot confirm, a policy that no longer fits, and the entries of the
  *     account about evicted documents that no keeper has
  */
+@PublicApi
 public record RetentionStatus(
     String collection,
     RetentionPolicy policy,

@@ -1,5 +1,6 @@
 package io.defradb.db.retention;
 
+import io.defradb.api.PublicApi;
 import java.util.List;
 
 /**
@@ -9,6 +10,7 @@ import java.util.List;
  * @param storeBytes the size of the store's tables, on disk and in memory
  * @param reclaimableBytes the removed data that the next compaction frees
  */
+@PublicApi
 public record StorageReport(long storeBytes, long reclaimableBytes, List<Usage> collections) {
   /**
    * The space of one collection.

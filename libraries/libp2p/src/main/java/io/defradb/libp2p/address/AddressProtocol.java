@@ -1,5 +1,6 @@
 package io.defradb.libp2p.address;
 
+import io.defradb.api.PublicApi;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Function;
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * p2p}, each with its name, numeric code and value type. See the "protocols table" of the multiaddr
  * specification.
  */
+@PublicApi
 public enum AddressProtocol {
   IP4("ip4", 4, AddressValue.IP4),
   TCP("tcp", 6, AddressValue.PORT),

@@ -1,9 +1,11 @@
 package io.defradb.libp2p.address;
 
+import io.defradb.api.PublicApi;
 import io.defradb.multiformats.Bytes;
 import java.util.Locale;
 
 /** Classifies a libp2p multiaddr as loopback, private or public, by its IP address or host name. */
+@PublicApi
 public enum AddressReach {
   /** Reachable on this machine only, including addresses within this process. */
   LOOPBACK,

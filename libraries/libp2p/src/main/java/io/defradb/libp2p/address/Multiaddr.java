@@ -1,5 +1,6 @@
 package io.defradb.libp2p.address;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * variable size is prefixed with its length (multiaddr specification). It has between one and
  * {@value #PARTS_MAX} parts and at most {@value #BYTES_MAX} bytes.
  */
+@PublicApi
 public record Multiaddr(List<Part> parts) {
   public static final int PARTS_MAX = 16;
   public static final int BYTES_MAX = 2048;

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletionStage;
  * A secured, multiplexed libp2p connection to an authenticated peer, on which streams can be
  * opened. Thread-safe.
  */
+@PublicApi
 public interface Connection {
   PeerId remotePeer();
 

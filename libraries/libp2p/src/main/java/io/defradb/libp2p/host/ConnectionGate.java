@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.concurrent.CompletionStage;
 
@@ -8,6 +9,7 @@ import java.util.concurrent.CompletionStage;
  * not list it, notifies no listener of it, and serves only the open protocols on it. Thread-safe
  * and non-blocking.
  */
+@PublicApi
 public interface ConnectionGate {
   /**
    * Checks a new connection. The gate can open and serve streams of its open protocols on it. If

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.address.Multiaddr;
 import java.util.Set;
 
@@ -9,6 +10,7 @@ import java.util.Set;
  * time and in order. For each connection: connected, then identified, observed and moved any number
  * of times, disconnected.
  */
+@PublicApi
 public interface ConnectionListener {
   default void connected(Connection connection) {}
 

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.AddressProtocol;
@@ -26,6 +27,7 @@ import javax.naming.directory.InitialDirContext;
  * The TXT records of {@code _dnsaddr.NAME} contain the addresses as {@code dnsaddr=/ip4/…} and may
  * refer to further names (multiaddr specification, "dnsaddr").
  */
+@PublicApi
 public final class DnsaddrResolver {
   private static final String RECORD_PREFIX = "dnsaddr=";
   private static final int LOOKUPS_MAX = 16;

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletionStage;
  * Stages complete on an event loop, so their dependent actions must not block either; they fail
  * with {@code DefraException}s.
  */
+@PublicApi
 public interface Host extends AutoCloseable {
   PeerId id();
 

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import java.time.Duration;
 
 /**
@@ -25,6 +26,7 @@ import java.time.Duration;
  * @param relayedGrace time after which relayed connections to a peer are closed once there is a
  *     direct one
  */
+@PublicApi
 public record HostSettings(
     int connectionsMax,
     int connectionsHigh,

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.Signer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -38,6 +39,7 @@ import org.slf4j.Logger;
  * table, dials and listeners are handled on the host's own event loop, streams on their
  * connection's.
  */
+@PublicApi
 public final class NetworkHost implements Host {
   private static final Logger LOG = Loggers.get("net");
 

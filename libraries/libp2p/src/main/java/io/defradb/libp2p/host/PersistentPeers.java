@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
@@ -24,6 +25,7 @@ import org.slf4j.Logger;
  * a third, so that hosts that lose a peer together do not return together. The state is used on the
  * host's event loop only.
  */
+@PublicApi
 public final class PersistentPeers implements AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
   private static final int CONNECTED_WANTED = 4;

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.concurrent.Executor;
  * A libp2p stream: a bidirectional byte stream to a peer that carries one negotiated protocol over
  * a multiplexed connection. Thread-safe; all callbacks run on the connection's event loop.
  */
+@PublicApi
 public interface Stream extends Executor {
   /** Bytes of one stream that may wait for the peer's receive window. Further writes fail. */
   int WAITING_BYTES_MAX = 4 << 20;

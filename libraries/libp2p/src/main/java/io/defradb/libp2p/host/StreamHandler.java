@@ -1,10 +1,13 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
+
 /**
  * A callback that serves the inbound libp2p streams of a protocol for which it is registered with
  * the host.
  */
 @FunctionalInterface
+@PublicApi
 public interface StreamHandler {
   /**
    * Handles a new stream in one of the handler's protocols. Called on the connection's event loop;

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.host;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 
@@ -9,6 +10,7 @@ import io.defradb.multiformats.Bytes;
  * {@link #failed}. After this side resets the stream, nothing is called. Any exception resets the
  * stream.
  */
+@PublicApi
 public interface StreamReader {
   /** Receives the next bytes, at least one, with arbitrary boundaries. */
   void data(Bytes bytes);

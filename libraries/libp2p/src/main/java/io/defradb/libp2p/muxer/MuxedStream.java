@@ -1,5 +1,6 @@
 package io.defradb.libp2p.muxer;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.multiformats.Bytes;
 import java.util.concurrent.CompletableFuture;
@@ -8,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * A raw byte stream of a libp2p stream multiplexer (yamux or QUIC), below protocol negotiation. It
  * belongs to a {@link Muxer}. Used on the pipe's event loop only.
  */
+@PublicApi
 public interface MuxedStream {
   /**
    * Queues bytes. {@code taken} completes when all of them were sent within the receive window of

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.muxer;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.transport.Pipe;
 
@@ -7,6 +8,7 @@ import io.defradb.libp2p.transport.Pipe;
  * A libp2p stream multiplexer, such as yamux, which opens and accepts many independent streams over
  * one connection. Used on the pipe's event loop only.
  */
+@PublicApi
 public interface Muxer {
   /** Starts reading the pipe and calling the listener. Call it once. */
   void start();

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.muxer;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.Link;
 import java.util.function.Function;
@@ -10,4 +11,5 @@ import java.util.function.Function;
  *
  * @param muxer creates the multiplexer of its streams; call it once, on the link's event loop
  */
+@PublicApi
 public record SecuredConnection(Link link, PeerId peer, Function<Muxer.Listener, Muxer> muxer) {}

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.muxer;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.Signer;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A libp2p transport with built-in peer authentication and stream multiplexing, such as QUIC, that
  * dials and accepts connections. Thread-safe; dialling does not block.
  */
+@PublicApi
 public interface SecuredTransport {
   /** Returns whether this transport can dial the address. */
   boolean serves(Multiaddr address);

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.peer;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.Signer;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -17,6 +18,7 @@ import java.io.ByteArrayOutputStream;
  *
  * @param key the signer's key as a {@code PublicKey} message
  */
+@PublicApi
 public record Envelope(Bytes key, Bytes payloadType, Bytes payload, Bytes signature) {
 
   public static Envelope seal(Signer signer, String domain, Bytes payloadType, Bytes payload) {

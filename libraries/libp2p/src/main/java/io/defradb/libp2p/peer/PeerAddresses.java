@@ -1,5 +1,6 @@
 package io.defradb.libp2p.peer;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.AddressProtocol;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
  *
  * @param addresses may be empty
  */
+@PublicApi
 public record PeerAddresses(PeerId id, List<Multiaddr> addresses) {
   public PeerAddresses {
     PeerId peer = id;

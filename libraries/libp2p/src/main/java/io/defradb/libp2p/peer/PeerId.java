@@ -1,5 +1,6 @@
 package io.defradb.libp2p.peer;
 
+import io.defradb.api.PublicApi;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PublicKey;
 import io.defradb.error.DefraException;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * #INLINE_BYTES_MAX} bytes is embedded without hashing, so an Ed25519 ID contains its key (peer id
  * specification). Ordered by unsigned bytes.
  */
+@PublicApi
 public record PeerId(Bytes bytes) implements Comparable<PeerId> {
   private static final int INLINE_BYTES_MAX = 42;
   private static final byte IDENTITY = 0x00;

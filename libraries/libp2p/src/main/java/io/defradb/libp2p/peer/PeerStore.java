@@ -1,5 +1,6 @@
 package io.defradb.libp2p.peer;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * used one, and to {@link #ADDRESSES_MAX} addresses per peer, preferring those that can be dialled.
  * Addresses configured by the operator are kept in addition. Thread-safe.
  */
+@PublicApi
 public final class PeerStore {
   public static final int PEERS_MAX = 4096;
   public static final int ADDRESSES_MAX = 32;

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.portmap;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.address.AddressProtocol;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
@@ -39,6 +40,7 @@ public final class PortMapping implements AutoCloseable {
    * @param addresses the public addresses that the router forwards to this host
    * @param error the reason why there are none, for users
    */
+  @PublicApi
   public record State(List<Multiaddr> addresses, @Nullable String error) {}
 
   private final NetworkHost host;

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.security;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.Pipe;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A libp2p security protocol, such as Noise or TLS, that authenticates the remote peer and encrypts
  * a raw connection.
  */
+@PublicApi
 public interface Security {
   /** Returns the name used in protocol negotiation. */
   String protocol();

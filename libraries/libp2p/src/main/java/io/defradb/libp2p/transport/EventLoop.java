@@ -1,5 +1,6 @@
 package io.defradb.libp2p.transport;
 
+import io.defradb.api.PublicApi;
 import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.concurrent.Executor;
  * submission. State that only tasks of one loop use needs no lock. Tasks must not block. In a
  * simulation all loops are one, and time advances only when no task is due.
  */
+@PublicApi
 public interface EventLoop extends Executor {
   /** A scheduled task. */
   interface Timer {

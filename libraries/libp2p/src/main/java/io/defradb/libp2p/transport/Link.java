@@ -1,5 +1,6 @@
 package io.defradb.libp2p.transport;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.address.Multiaddr;
 
 /**
@@ -7,6 +8,7 @@ import io.defradb.libp2p.address.Multiaddr;
  * connection's local and remote address and event loop, and closes the connection. Represents this
  * host's end, and is used on its {@link #loop} only.
  */
+@PublicApi
 public interface Link {
   EventLoop loop();
 

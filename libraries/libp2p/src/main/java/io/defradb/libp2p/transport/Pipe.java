@@ -1,9 +1,12 @@
 package io.defradb.libp2p.transport;
 
+import io.defradb.api.PublicApi;
+
 /**
  * An ordered, bidirectional byte stream between two libp2p hosts, below stream multiplexing: a raw
  * connection such as TCP, or an encryption layer around one. Used on its {@link #loop} only.
  */
+@PublicApi
 public interface Pipe extends Link {
   /**
    * Sets the reader, replacing the previous one. Bytes that the previous reader left are delivered

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.transport;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import java.nio.ByteBuffer;
 
@@ -7,6 +8,7 @@ import java.nio.ByteBuffer;
  * A callback that receives the incoming bytes, writability changes and closing of a libp2p
  * connection's byte stream. It is called on the event loop of its {@link Pipe}.
  */
+@PublicApi
 public interface PipeReader {
   /**
    * Receives bytes in an array-backed buffer that is valid only during the call. Unread bytes are

@@ -1,11 +1,13 @@
 package io.defradb.libp2p.transport;
 
+import io.defradb.api.PublicApi;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Counts the bytes of all direct connections of a host, with their handshakes and encryption,
  * without the headers of IP, TCP, UDP and WebSocket. Thread-safe.
  */
+@PublicApi
 public final class Traffic {
   private final LongAdder sent = new LongAdder();
   private final LongAdder received = new LongAdder();

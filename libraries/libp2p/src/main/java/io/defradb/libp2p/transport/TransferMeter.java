@@ -1,5 +1,6 @@
 package io.defradb.libp2p.transport;
 
+import io.defradb.api.PublicApi;
 import java.time.Duration;
 
 /**
@@ -7,6 +8,7 @@ import java.time.Duration;
  * dead one. Received bytes count before they are decrypted, and sent bytes once they have reached
  * the peer. Updated on the connection's event loop only; readable from any thread.
  */
+@PublicApi
 public final class TransferMeter {
   /** Bytes that count as progress. Keep-alive pings and a trickle of single bytes do not. */
   private static final int PROGRESS_BYTES = 2048;

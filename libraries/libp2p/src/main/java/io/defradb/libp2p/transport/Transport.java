@@ -1,5 +1,6 @@
 package io.defradb.libp2p.transport;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.address.Multiaddr;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -9,6 +10,7 @@ import java.util.function.Consumer;
  * A libp2p transport, such as TCP or WebSocket, that dials and accepts raw connections on the
  * multiaddrs that it supports. Thread-safe; dialling does not block.
  */
+@PublicApi
 public interface Transport {
   /** Returns whether this transport can dial the address. */
   boolean serves(Multiaddr address);

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.lang.reflect.Modifier;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
@@ -16,6 +17,7 @@ import javassist.NotFoundException;
 import javassist.bytecode.AttributeInfo;
 import javassist.bytecode.BootstrapMethodsAttribute;
 import javassist.bytecode.ClassFile;
+import javassist.bytecode.ExceptionsAttribute;
 import javassist.bytecode.FieldInfo;
 import javassist.bytecode.MethodInfo;
 import javassist.bytecode.SignatureAttribute;
@@ -28,26 +30,29 @@ import org.jspecify.annotations.Nullable;
 final class PublicClasses {
   private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(io/defradb/[\\w/$]+)");
 
-  /** Connects two of our libraries. Applications do not get the engine's classes through it. */
-  private static final String INTERNAL_INTERFACE = "io.defradb.embedded.spi.";
-
   private static final long NO_TIME = 0; // equal classes give an equal jar
 
   private final ClassPool pool = new ClassPool();
   private final TreeMap<String, ClassFile> found = new TreeMap<>();
 
+  /** For each collected class that was not given, the first declaration that mentions it. */
+  private final Map<String, String> mentions = new TreeMap<>();
+
   private PublicClasses() {}
 
-  /**
-   * Returns a jar with these classes and those that they mention. Names that are not on the class
-   * path are omitted.
-   */
-  static byte[] jar(String classPath, Collection<String> names)
-      throws IOException, NotFoundException {
+  /** Collects these classes. Names that are not on the class path are omitted. */
+  static PublicClasses collect(String classPath, Collection<String> names)
+      throws NotFoundException {
     var classes = new PublicClasses();
     classes.pool.appendPathList(classPath);
     names.forEach(classes::add);
-    return classes.write();
+    names.forEach(classes.mentions::remove);
+    return classes;
+  }
+
+  /** Returns the classes that the given ones expose, each with a declaration that mentions it. */
+  Map<String, String> exposed() {
+    return mentions;
   }
 
   private void add(String name) {
@@ -57,37 +62,51 @@ final class PublicClasses {
     }
     ClassFile file = type.getClassFile();
     found.put(name, file);
-    add(file.getSuperclass());
-    List.of(file.getInterfaces()).forEach(this::add);
+    addMentioned(name, file.getSuperclass());
+    List.of(file.getInterfaces()).forEach(it -> addMentioned(name, it));
+    addTypes(name, "", file.getAttribute(SignatureAttribute.tag));
     type.getRefClasses().stream().filter(it -> it.startsWith(name + "$")).forEach(this::add);
     file.removeAttribute(BootstrapMethodsAttribute.tag);
     file.getFields().removeIf(field -> !isVisible(field.getAccessFlags()));
     file.getMethods().removeIf(method -> !isVisible(method.getAccessFlags()));
     file.getMethods().forEach(MethodInfo::removeCodeAttribute);
-    if (name.startsWith(INTERNAL_INTERFACE)) {
-      return;
-    }
     for (FieldInfo field : file.getFields()) {
-      addTypes(field.getDescriptor(), field.getAttribute(SignatureAttribute.tag));
+      String member = name + "." + field.getName();
+      addTypes(member, field.getDescriptor(), field.getAttribute(SignatureAttribute.tag));
     }
     for (MethodInfo method : file.getMethods()) {
-      addTypes(method.getDescriptor(), method.getAttribute(SignatureAttribute.tag));
+      String member = name + "." + method.getName();
+      addTypes(member, method.getDescriptor(), method.getAttribute(SignatureAttribute.tag));
+      ExceptionsAttribute thrown = method.getExceptionsAttribute();
+      if (thrown != null) {
+        List.of(thrown.getExceptions()).forEach(it -> addMentioned(member, it));
+      }
     }
   }
 
-  private void addTypes(String descriptor, @Nullable AttributeInfo generic) {
+  private void addTypes(String declaration, String descriptor, @Nullable AttributeInfo generic) {
     String signature = generic instanceof SignatureAttribute it ? it.getSignature() : descriptor;
     TYPE_IN_SIGNATURE
         .matcher(signature)
         .results()
-        .forEach(it -> add(it.group(1).replace('/', '.')));
+        .forEach(it -> addMentioned(declaration, it.group(1).replace('/', '.')));
+  }
+
+  private void addMentioned(String declaration, String name) {
+    if (!found.containsKey(name)) {
+      add(name);
+      if (found.containsKey(name)) {
+        mentions.put(name, declaration);
+      }
+    }
   }
 
   private static boolean isVisible(int modifiers) {
     return Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers);
   }
 
-  private byte[] write() throws IOException {
+  /** Returns a jar with the collected classes. */
+  byte[] jar() throws IOException {
     var bytes = new ByteArrayOutputStream();
     try (var jar = new ZipOutputStream(bytes)) {
       for (var type : found.entrySet()) {

@@ -2,17 +2,9 @@ package io.defradb.system.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
-import com.tngtech.archunit.core.importer.Location;
-import io.defradb.connect.sink.DefraSinkConnector;
-import io.defradb.connect.sink.NonFiniteJsonConverter;
-import io.defradb.connect.source.DefraSourceConnector;
-import io.defradb.connect.source.topic.CollectionTopicNamingStrategy;
-import io.defradb.connect.source.topic.RegexTopicNamingStrategy;
-import io.defradb.connect.source.topic.TopicNamingStrategy;
+import io.defradb.api.PublicApi;
 import io.defradb.node.DefraNode;
+import io.defradb.node.DefraNodeBuilder;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -31,47 +23,44 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import javassist.NotFoundException;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Programs compiled against a released build can be linked and compiled with this one. Each stored
- * jar declares the public classes of one release. {@code -Dpublic.release=NAME} adds the jar of
- * this build, or of the build in {@code -Dpublic.classpath}. Stored jars are never replaced.
+ * jar declares the public classes of one release. {@code -Dpublic.release=VERSION} adds a jar with
+ * the {@link PublicApi} of this build. Stored jars are never replaced.
  */
 class PublicClassesTest {
   private static final Path RELEASES = Path.of("src/test/resources/public/classes");
   private static final String CLASS_PATH =
       System.getProperty("java.class.path") + File.pathSeparator + IcebergPlugin.CLASSES;
 
-  /** The libraries, the embeddable node, and the classes that the settings of a worker name. */
-  private static final List<String> OFFERED_PREFIXES =
-      List.of(
-          "io.defradb.client.",
-          "io.defradb.embedded.",
-          "io.defradb.junit.",
-          "io.defradb.libp2p.",
-          "io.defradb.objects.",
-          "io.defradb.spring.",
-          "io.defradb.connect.source.transform.",
-          DefraNode.class.getName(),
-          DefraSourceConnector.class.getName(),
-          DefraSinkConnector.class.getName(),
-          IcebergPlugin.CONNECTOR,
-          NonFiniteJsonConverter.class.getName(),
-          TopicNamingStrategy.class.getName(),
-          CollectionTopicNamingStrategy.class.getName(),
-          RegexTopicNamingStrategy.class.getName());
-
   @BeforeAll
   static void recordOnRequest() throws Exception {
     String release = System.getProperty("public.release");
     if (release != null) {
-      String classPath = System.getProperty("public.classpath", CLASS_PATH);
-      byte[] jar = PublicClasses.jar(classPath, offered(classPath));
+      byte[] jar = collectMarked().jar();
       Files.write(RELEASES.resolve(release + ".jar"), jar, StandardOpenOption.CREATE_NEW);
     }
+  }
+
+  @Test
+  void givenTheMarkedTypes_whenCollected_thenTheyExposeNoUnmarkedType() throws Exception {
+    assertThat(names(collectMarked().jar()))
+        .contains(DefraNode.class.getName(), IcebergPlugin.CONNECTOR);
+  }
+
+  @Test
+  void givenATypeThatReturnsAnother_whenCollectedAlone_thenTheExposingMethodIsNamed()
+      throws Exception {
+    String node = DefraNode.class.getName();
+
+    assertThat(PublicClasses.collect(CLASS_PATH, List.of(node)).exposed())
+        .containsEntry(DefraNodeBuilder.class.getName(), node + ".builder");
   }
 
   @SuppressWarnings("StreamResourceLeak") // JUnit closes the stream
@@ -86,7 +75,7 @@ class PublicClassesTest {
     byte[] released = Files.readAllBytes(release);
     Set<String> names = names(released);
     assertThat(names).contains(DefraNode.class.getName(), "io.defradb.client.DefraClient");
-    byte[] current = PublicClasses.jar(CLASS_PATH, names);
+    byte[] current = PublicClasses.collect(CLASS_PATH, names).jar();
     var options = new JarArchiveComparatorOptions();
     options.setAccessModifier(AccessModifier.PROTECTED);
     options.getIgnoreMissingClasses().setIgnoreAllMissingClasses(true);
@@ -116,20 +105,15 @@ class PublicClassesTest {
         .forEach(change -> breaks.add(name + ": " + change.getType()));
   }
 
-  private static List<String> offered(String classPath) {
-    List<Location> locations =
-        Stream.of(classPath.split(File.pathSeparator))
-            .map(entry -> Location.of(Path.of(entry).toUri()))
-            .toList();
-    return new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption(it -> it.contains("/io/defradb/") && !it.contains("-tests.jar"))
-            .importLocations(locations)
-            .stream()
-            .filter(JavaClass::isTopLevelClass)
-            .map(JavaClass::getName)
-            .filter(name -> OFFERED_PREFIXES.stream().anyMatch(name::startsWith))
-            .toList();
+  /** Collects the public API, and fails if it exposes another type of the product. */
+  private static PublicClasses collectMarked() throws IOException, NotFoundException {
+    Set<String> marked = MarkedTypes.find(CLASS_PATH);
+    marked.add(IcebergPlugin.CONNECTOR); // its module does not depend on the annotation's library
+    PublicClasses classes = PublicClasses.collect(CLASS_PATH, marked);
+    assertThat(classes.exposed())
+        .as("types without @PublicApi that the API exposes; hide the declaration, or mark the type")
+        .isEmpty();
+    return classes;
   }
 
   private static Set<String> names(byte[] jar) throws IOException {

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.autonat;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.address.AddressReach;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.AddressOrigin;
@@ -48,6 +49,7 @@ public final class Reachability implements AutoCloseable {
   private static final int ADDRESSES_MAX = 16;
 
   /** The reachability of this host for peers in other networks. */
+  @PublicApi
   public enum State {
     UNKNOWN,
     REACHABLE,

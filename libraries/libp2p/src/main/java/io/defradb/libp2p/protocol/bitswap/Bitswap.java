@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
@@ -28,6 +29,7 @@ import java.util.concurrent.CompletionStage;
  * any stream, so each side opens one for its wants and one for its responses. All decisions are
  * made on the host's event loop.
  */
+@PublicApi
 public final class Bitswap implements BlockExchange, AutoCloseable {
   /** The IDs of the served versions, the newest first. */
   public static final List<String> PROTOCOLS = BitswapVersion.ids();

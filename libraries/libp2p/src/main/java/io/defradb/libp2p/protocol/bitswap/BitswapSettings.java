@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import io.defradb.api.PublicApi;
 import java.time.Duration;
 
 /**
@@ -17,6 +18,7 @@ import java.time.Duration;
  * @param inlineBytesMax maximum size of a block that is sent at once to a peer that only asked
  *     whether it is available
  */
+@PublicApi
 public record BitswapSettings(
     int activeMax,
     int waitingMax,

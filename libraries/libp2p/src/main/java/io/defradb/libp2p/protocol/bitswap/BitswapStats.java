@@ -1,11 +1,13 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import io.defradb.api.PublicApi;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
  * Metric counters of the bitswap protocol, such as blocks received and sent, timed-out fetches and
  * dropped requests. Thread-safe.
  */
+@PublicApi
 public final class BitswapStats {
   final LongAdder received = new LongAdder();
   final LongAdder unasked = new LongAdder();

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import java.util.Collection;
@@ -9,6 +10,7 @@ import java.util.List;
  * Fetches content-addressed blocks from libp2p peers by CID and serves local blocks to them, as
  * implemented by bitswap. Thread-safe and non-blocking.
  */
+@PublicApi
 public interface BlockExchange {
   /**
    * Creates a session for fetches whose blocks are probably at the same peers.

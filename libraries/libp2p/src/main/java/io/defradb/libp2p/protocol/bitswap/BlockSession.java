@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletionStage;
  * A bitswap session: fetches related blocks by CID from peers, preferring the peers that delivered
  * its earlier blocks. Thread-safe.
  */
+@PublicApi
 public interface BlockSession extends AutoCloseable {
   /**
    * Fetches a block; its data is verified against the CID but not stored. The request is sent at

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.bitswap;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletionStage;
  * peer may not read.
  */
 @FunctionalInterface
+@PublicApi
 public interface BlockSource {
   /**
    * Reads blocks, in the order of {@code cids}. A block is empty if it is missing or {@code peer}

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.gossipsub;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import java.util.Collection;
@@ -15,6 +16,7 @@ import java.util.function.Predicate;
  * that other peers publish. Delivery is best effort and unordered; a message is delivered at most
  * once while its ID is remembered. Thread-safe and non-blocking.
  */
+@PublicApi
 public interface PubSub {
   /** Maximum size of a message's data in bytes. */
   int DATA_BYTES_MAX = 1_000_000;

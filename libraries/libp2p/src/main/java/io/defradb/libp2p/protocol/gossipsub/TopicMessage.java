@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.gossipsub;
 
+import io.defradb.api.PublicApi;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 
@@ -10,4 +11,5 @@ import io.defradb.multiformats.Bytes;
  * @param author the peer that created and signed it
  * @param sender the connected peer that sent it, which may have forwarded it
  */
+@PublicApi
 public record TopicMessage(String topic, Bytes data, PeerId author, PeerId sender) {}

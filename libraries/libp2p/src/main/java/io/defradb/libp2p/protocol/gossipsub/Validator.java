@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.gossipsub;
 
+import io.defradb.api.PublicApi;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -8,6 +9,7 @@ import java.util.concurrent.CompletionStage;
  * forwarded to peers and delivered to subscribers.
  */
 @FunctionalInterface
+@PublicApi
 public interface Validator {
   /** Accepts every message. */
   Validator ALL = message -> CompletableFuture.completedFuture(Verdict.ACCEPT);

@@ -1,6 +1,9 @@
 package io.defradb.libp2p.protocol.gossipsub;
 
+import io.defradb.api.PublicApi;
+
 /** The result of validating a gossipsub message: accept, reject or ignore. */
+@PublicApi
 public enum Verdict {
   /** The message is forwarded and delivered. */
   ACCEPT,

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.protocol.relay;
 
+import io.defradb.api.PublicApi;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.address.AddressProtocol;
@@ -66,6 +67,7 @@ public final class RelayReservations implements AutoCloseable {
    * @param addresses where peers reach this host through the relay; empty = no reservation
    * @param error why there is no reservation, {@code null} = there is one, or none was tried
    */
+  @PublicApi
   public record RelayState(PeerId relay, List<Multiaddr> addresses, @Nullable String error) {}
 
   private static final class Slot {

@@ -1,5 +1,6 @@
 package io.defradb.libp2p.transport.websocket;
 
+import io.defradb.api.PublicApi;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
 import java.net.InetSocketAddress;
@@ -10,4 +11,5 @@ import java.net.InetSocketAddress;
  *
  * @param client the other end, or the client of a reverse proxy there
  */
+@PublicApi
 public record UpgradedConnection(Channel channel, HttpRequest request, InetSocketAddress client) {}

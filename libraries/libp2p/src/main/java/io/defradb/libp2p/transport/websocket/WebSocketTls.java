@@ -1,5 +1,6 @@
 package io.defradb.libp2p.transport.websocket;
 
+import io.defradb.api.PublicApi;
 import java.security.NoSuchAlgorithmException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param server creates the engine of an inbound connection, with the host's certificate; {@code
  *     null} = the host cannot listen with TLS
  */
+@PublicApi
 public record WebSocketTls(Supplier<SSLContext> client, @Nullable Supplier<SSLEngine> server) {
   /** Trusts the authorities of the Java platform, and has no certificate to listen with. */
   public static final WebSocketTls DEFAULT = new WebSocketTls(WebSocketTls::platform, null);

@@ -1,0 +1,17 @@
+package io.defradb.api;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a type that applications may use. Once it is released, later releases keep its public and
+ * protected members and nested types. A type without this annotation is internal, even if it is
+ * {@code public}.
+ */
+@Documented
+@Retention(RetentionPolicy.CLASS)
+@Target(ElementType.TYPE)
+public @interface PublicApi {}
