@@ -22,6 +22,8 @@ final class Acknowledgements {
 
   private final Set<Map<String, ?>> dropped = ConcurrentHashMap.newKeySet();
   private final Set<Map<String, ?>> published = ConcurrentHashMap.newKeySet();
+  private final Set<Map<String, ?>> inKafka = ConcurrentHashMap.newKeySet();
+  private final Map<Map<String, ?>, Long> droppedCounts = new ConcurrentHashMap<>();
   private final AtomicLong commits = new AtomicLong();
 
   /** Begins to wait for records that have not been passed to Connect yet. */
@@ -42,6 +44,11 @@ final class Acknowledgements {
   void acknowledge(SourceRecord record, boolean isInKafka) {
     Map<String, ?> partition = record.sourcePartition();
     notePublished(record);
+    if (!isInKafka) {
+      droppedCounts.merge(partition, 1L, Long::sum);
+    } else if (!inKafka.contains(partition)) {
+      inKafka.add(partition);
+    }
     Set<SourceRecord> records = awaited.isEmpty() ? null : awaited.get(partition);
     if (records != null && records.remove(record) && !isInKafka) {
       dropped.add(partition);
@@ -72,6 +79,15 @@ final class Acknowledgements {
   /** Returns whether an awaited record of a partition has not reached Kafka. */
   boolean hasDropped(SourcePartition partition) {
     return dropped.contains(partition.toPartition());
+  }
+
+  /** Returns how many records of a partition, awaited or not, were reported as dropped. */
+  long droppedCount(SourcePartition partition) {
+    return droppedCounts.getOrDefault(partition.toPartition(), 0L);
+  }
+
+  boolean hasReachedKafka(SourcePartition partition) {
+    return inKafka.contains(partition.toPartition());
   }
 
   boolean hasPublished(SourcePartition partition) {

@@ -68,7 +68,7 @@ public final class DefraSourceTask extends SourceTask {
         && Heartbeats.isHeartbeat(record)
         && !hasDroppedHeartbeat.getAndSet(true)) {
       LOG.warn(
-          "A transform or errors.tolerance=all has dropped a heartbeat, so Kafka Connect may not store its offset. A connector that began without a snapshot then misses the changes during a restart, and evictions and erasures wait. Let the records of the heartbeat topic pass");
+          "A transform or errors.tolerance=all has dropped a heartbeat, so Kafka Connect may not store its offset. Evictions and erasures then wait, and a connector without the permission feed-consume can miss the changes during a restart. Let the records of the heartbeat topic pass");
     }
   }
 

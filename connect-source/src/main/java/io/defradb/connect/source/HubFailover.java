@@ -178,6 +178,16 @@ final class HubFailover implements AutoCloseable {
     }
   }
 
+  /** Returns the clients of the hubs that respond. */
+  List<DefraClient> responding() {
+    return hubs.responding().stream().map(Hub::probes).toList();
+  }
+
+  /** Returns {@link #responding} after each hub was probed. Throws UNAVAILABLE if it is empty. */
+  List<DefraClient> requireResponding() throws InterruptedException {
+    return hubs.requireResponding().stream().map(Hub::probes).toList();
+  }
+
   /** Returns the clients of the other hubs that respond. */
   List<DefraClient> others() {
     return hubs.responding().stream().filter(hub -> !hub.equals(current)).map(Hub::probes).toList();

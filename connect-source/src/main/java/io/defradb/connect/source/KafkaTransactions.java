@@ -9,7 +9,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ends Kafka transactions if the connector defines their boundaries, and otherwise does nothing.
  */
-record KafkaTransactions(SourceTaskContext context) {
+final class KafkaTransactions {
+  private final SourceTaskContext context;
+  private @Nullable SourceRecord lastEnd;
+
+  KafkaTransactions(SourceTaskContext context) {
+    this.context = context;
+  }
+
+  /** Returns whether the connector defines the boundaries, and has set none after these records. */
+  boolean mayStayOpen(List<SourceRecord> records) {
+    return context.transactionContext() != null
+        && !records.isEmpty()
+        && !records.get(records.size() - 1).equals(lastEnd);
+  }
+
   /**
    * Ends a Kafka transaction. With {@code transaction.boundary=connector} it contains one
    * transaction of the node.
@@ -18,6 +32,7 @@ record KafkaTransactions(SourceTaskContext context) {
     @Nullable TransactionContext transactions = context.transactionContext();
     if (transactions != null) {
       transactions.commitTransaction(last);
+      lastEnd = last;
     }
   }
 
@@ -28,6 +43,7 @@ record KafkaTransactions(SourceTaskContext context) {
     @Nullable TransactionContext transactions = context.transactionContext();
     if (transactions != null && !records.isEmpty()) {
       transactions.commitTransaction();
+      lastEnd = records.get(records.size() - 1);
     }
   }
 }

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells a node which collections were published, before Connect deletes their offsets. A node that
- * was replaced or restored may not know that, and the next snapshot would then have no deletes.
+ * was replaced or restored may not know that, and the next snapshot would then have no deletes. It
+ * also removes the {@link FirstPositions}.
  */
 final class OffsetReset {
   private static final Logger LOG = LoggerFactory.getLogger(OffsetReset.class);
@@ -43,7 +44,11 @@ final class OffsetReset {
               .map(SourcePartition::parse)
               .toList();
       for (Map<String, String> group : HubGroups.of(given).values()) {
-        report(SourceSettings.of(group), reset);
+        SourceSettings settings = SourceSettings.of(group);
+        report(settings, reset);
+        if (reset.size() == offsets.size()) { // Connect does not say whether other offsets remain
+          removeFirstPositions(settings);
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -86,6 +91,22 @@ final class OffsetReset {
         return; // A task without offsets asks all hubs of its group.
       } catch (DefraException e) {
         warn("The node at " + url, e);
+      }
+    }
+  }
+
+  private static void removeFirstPositions(SourceSettings settings) throws InterruptedException {
+    var marks = new PositionMarks(settings);
+    for (URI url : settings.node().urls()) {
+      try (DefraClient client = settings.node().to(url, TIMEOUT).client(Clock.systemUTC())) {
+        marks.reset(client);
+      } catch (DefraException e) {
+        if (e.code().category().isRetryable()) { // a node that refuses marks keeps no positions
+          LOG.warn(
+              "The node at {} was not told of the reset of the offsets, so collections without events may continue at their positions. Reset the offsets again when it responds: {}",
+              url,
+              e.getMessage());
+        }
       }
     }
   }

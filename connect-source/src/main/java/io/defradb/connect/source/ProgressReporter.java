@@ -22,6 +22,7 @@ final class ProgressReporter {
 
   private final String readerName;
   private final StoredOffsets offsets;
+  private final FirstPositions firstPositions;
   private final DeliveryProgress delivery;
   private final PublicationProgress publications;
   private final Heartbeats heartbeats;
@@ -41,12 +42,14 @@ final class ProgressReporter {
       String readerName,
       DefraClient client,
       StoredOffsets offsets,
+      FirstPositions firstPositions,
       DeliveryProgress delivery,
       PublicationProgress publications,
       Heartbeats heartbeats,
       @Nullable HubFailover failover) {
     this.readerName = readerName;
     this.offsets = offsets;
+    this.firstPositions = firstPositions;
     this.delivery = delivery;
     this.publications = publications;
     this.heartbeats = heartbeats;
@@ -136,6 +139,7 @@ final class ProgressReporter {
       Map<SourcePartition, SourceOffset> committed,
       FeedStreams streams)
       throws InterruptedException {
+    firstPositions.advance(committed.keySet(), streams);
     Map<SourcePartition, SourceOffset.Streaming> positions = streams.positions();
     ObjectNode report = delivery.report(current, committed);
     reported = publications.addTo(report, current, committed, positions, derivedFeeds);

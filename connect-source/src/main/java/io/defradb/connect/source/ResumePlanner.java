@@ -41,6 +41,7 @@ final class ResumePlanner {
   private final SourceSettings settings;
   private final List<SourcePartition> sourcePartitions;
   private final StoredOffsets offsets;
+  private final FirstPositions firstPositions;
   private final FeedInfoReader infos;
   private final DeliveryProgress delivery;
   private final SourceMetrics metrics;
@@ -63,7 +64,7 @@ final class ResumePlanner {
   /**
    * The task starts to read.
    *
-   * @param unstored the first offsets that no event would store
+   * @param unstored the first offsets that need a heartbeat
    */
   record Resume(ResumePlan plan, Map<SourcePartition, SourceOffset> unstored) implements Decision {}
 
@@ -72,6 +73,7 @@ final class ResumePlanner {
       List<SourcePartition> sourcePartitions,
       DefraClient client,
       StoredOffsets offsets,
+      FirstPositions firstPositions,
       FeedInfoReader infos,
       DeliveryProgress delivery,
       SourceMetrics metrics,
@@ -81,6 +83,7 @@ final class ResumePlanner {
     this.sourcePartitions = sourcePartitions;
     this.client = client;
     this.offsets = offsets;
+    this.firstPositions = firstPositions;
     this.infos = infos;
     this.delivery = delivery;
     this.metrics = metrics;
@@ -132,7 +135,8 @@ final class ResumePlanner {
    */
   Decision plan(boolean isReadAgain) throws InterruptedException {
     // Read before the node's feed state, because another task may still advance the offsets.
-    Map<SourcePartition, SourceOffset> stored = offsets.read();
+    Map<SourcePartition, SourceOffset> inConnect = offsets.read();
+    Map<SourcePartition, SourceOffset> stored = firstPositions.addTo(inConnect);
     Map<SourcePartition, SourceOffset> latest = failover == null ? stored : failover.latest(stored);
     Map<SourcePartition, SourceOffset> translated =
         failover == null ? translateAtNode(stored) : translateAtHub(failover, latest, stored);
@@ -190,12 +194,15 @@ final class ResumePlanner {
     plan.streamed()
         .forEach(
             (partition, offset) -> {
-              boolean isOfOtherShards =
-                  resumed.containsKey(partition) && !stored.containsKey(partition);
-              if (isOfOtherShards) {
+              boolean isUnknownToConnect =
+                  resumed.containsKey(partition) && !inConnect.containsKey(partition);
+              if (isUnknownToConnect) {
                 unstored.putIfAbsent(partition, offset);
               }
             });
+    if (settings.heartbeat().isZero()) {
+      unstored.keySet().removeIf(firstPositions::keeps);
+    }
     unstored.replaceAll(
         (partition, at) ->
             plan.replays().containsKey(partition) ? at.with(at.lineage().unsealed()) : at);

@@ -14,6 +14,7 @@ import io.defradb.connect.source.record.SchemaChangeEvents;
 import io.defradb.connect.source.record.ValueLosses;
 import io.defradb.connect.source.record.VersionSchemas;
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.WorkerFile;
 import io.defradb.connect.source.snapshot.IncrementalSnapshots;
 import io.defradb.connect.source.snapshot.ResentDocuments;
 import io.defradb.connect.source.snapshot.SnapshotProgress;
@@ -40,6 +41,8 @@ final class SourceParts implements AutoCloseable {
   final RecordSizeCheck sizes;
   final Heartbeats heartbeats;
   final StoredOffsets offsets;
+  final DroppedRecords dropped;
+  final FirstPositions firstPositions;
   final DeliveryProgress delivery;
   final SourceMetrics metrics;
   final Notifications notifications;
@@ -101,11 +104,14 @@ final class SourceParts implements AutoCloseable {
     var infos = new FeedInfoReader(settings);
     this.failover =
         settings.node().hasHubs() ? new HubFailover(settings, shards, sourcePartitions) : null;
+    this.dropped = new DroppedRecords(acknowledgements, WorkerFile.sendsExactlyOnce());
+    this.firstPositions = new FirstPositions(settings, sourcePartitions, client, failover, dropped);
     this.reporter =
         new ProgressReporter(
             settings.readerName(shards),
             client,
             offsets,
+            firstPositions,
             delivery,
             publications,
             heartbeats,
@@ -116,6 +122,7 @@ final class SourceParts implements AutoCloseable {
             sourcePartitions,
             client,
             offsets,
+            firstPositions,
             infos,
             delivery,
             metrics,

@@ -78,8 +78,10 @@ final class StartedSource implements AutoCloseable {
     }
     try {
       List<SourceRecord> records = pollOnce();
+      noteSent(records);
       records.forEach(parts.sizes::check);
       parts.delivery.sent(records);
+      parts.firstPositions.storeNew(parts.streams); // a snapshot may have ended without records
       if (!(phase instanceof TaskPhase.Switching)) {
         parts.reporter.announce(records, parts.planner.feed(), parts.monitor.feed(), parts.streams);
       }
@@ -147,7 +149,12 @@ final class StartedSource implements AutoCloseable {
     List<SourceRecord> all = new ArrayList<>(records);
     all.addAll(notified);
     parts.transactions.endBatch(notified);
+    noteSent(notified);
     return all;
+  }
+
+  private void noteSent(List<SourceRecord> records) {
+    parts.dropped.sent(records, parts.transactions.mayStayOpen(records));
   }
 
   private static String explained(DefraException e) {
@@ -181,6 +188,7 @@ final class StartedSource implements AutoCloseable {
         return begun;
       }
     }
+    parts.firstPositions.storeNew(parts.streams);
     boolean isReportDue = parts.reporter.isDue();
     if ((isReportDue || parts.monitor.isDue())
         && parts.monitor.check(parts.client())

@@ -19,7 +19,8 @@ import org.apache.kafka.connect.source.TransactionContext;
 
 /**
  * A simulated node that can fail on request. Its feed {@code f} is at position 9, and its
- * collections A and B have one Int field each. The test handles all other requests.
+ * collections A and B have one Int field each. It keeps no marks. The test handles all other
+ * requests.
  */
 final class FakeNode implements AutoCloseable {
   /** The requested retentions of the feed, in order. */
@@ -58,6 +59,7 @@ final class FakeNode implements AutoCloseable {
           holds.add(new String(call.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
           send(call, 200, "{}");
         });
+    on("changes/marks", call -> send(call, 404, "404 page not found"));
     server.start();
   }
 

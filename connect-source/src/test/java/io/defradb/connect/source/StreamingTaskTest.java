@@ -100,7 +100,7 @@ class StreamingTaskTest {
   }
 
   @Test
-  void givenNoData_whenBegun_thenItsPlaceIsStoredBeforeAnythingComes() {
+  void givenNoDataAndANodeWithoutMarks_whenBegun_thenAHeartbeatStoresThePosition() {
     List<SourceRecord> first = read(Map.of("snapshot.mode", "no_data"), records -> true);
     assertThat(first).extracting(SourceRecord::topic).containsOnly("__defradb-heartbeat.p");
     assertThat(offsets(first))

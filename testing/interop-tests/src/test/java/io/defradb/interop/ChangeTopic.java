@@ -65,7 +65,7 @@ final class ChangeTopic implements AutoCloseable {
     task.start(settings);
     keys.configure(Map.of("schemas.enable", true), true);
     values.configure(Map.of("schemas.enable", true), false);
-    if (task.poll().size() != 1) { // stores the feed's position, so that later changes are events
+    if (task.poll() != null) { // stores the feed's position, so that later changes are events
       throw new AssertionError("events of an empty node");
     }
   }

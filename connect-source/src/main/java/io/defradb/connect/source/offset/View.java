@@ -59,11 +59,11 @@ public record View(String documents, String reader, String fields) {
     return new View(documents, reader, other.fields);
   }
 
-  String toText() {
+  public String toText() {
     return documents + "/" + reader + "/" + fields;
   }
 
-  static View parse(String text) {
+  public static View parse(String text) {
     String[] parts = text.split("/", -1);
     return parts.length == 3 ? new View(parts[0], parts[1], parts[2]) : UNKNOWN;
   }

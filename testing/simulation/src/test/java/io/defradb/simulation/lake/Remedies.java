@@ -43,8 +43,8 @@ final class Remedies {
   private final Map<String, String> sourceSettings;
 
   /**
-   * The shards that still need {@code always} for their snapshot. A shard without an offset takes a
-   * snapshot in any mode, and may send no marker.
+   * The shards that still need {@code always} for their snapshot. A shard without an offset has
+   * nothing to send again or takes a snapshot in any mode, and may send no marker.
    */
   private final Set<String> unrefilled = new HashSet<>();
 

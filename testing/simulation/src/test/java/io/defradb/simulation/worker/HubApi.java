@@ -1,6 +1,7 @@
 package io.defradb.simulation.worker;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.FeedMarks;
 import io.defradb.db.merge.Replica;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.error.DefraException;
@@ -18,6 +19,7 @@ import io.defradb.http.StreamSource;
 import io.defradb.http.TransactionSessions;
 import io.defradb.http.endpoint.changes.ChangesEndpoints;
 import io.defradb.http.endpoint.collection.CollectionEndpoints;
+import io.defradb.http.endpoint.hub.HubEndpoints;
 import io.defradb.replication.testing.SimulatedNode;
 import io.defradb.simulation.world.Applications;
 import io.defradb.simulation.world.Member;
@@ -83,6 +85,8 @@ final class HubApi implements QuerySupervisor {
             ChangesEndpoints.all(
                 node.feed(), node.replica().database(), new GraphqlParser(), machine));
     endpoints.addAll(CollectionEndpoints.all(new CollectionEditor(), null));
+    var marks = new FeedMarks(node.replica().database(), node.feed()::id, machine);
+    endpoints.addAll(HubEndpoints.all(marks, node.replica().database(), null));
     var api =
         new HttpApi(
             endpoints,
@@ -94,7 +98,13 @@ final class HubApi implements QuerySupervisor {
     Endpoint endpoint =
         endpoints.stream()
             .filter(it -> it.operation().method().name().equals(request.method()))
-            .filter(it -> it.operation().fullPath().replace("{name}", name).equals(path))
+            .filter(
+                it ->
+                    it.operation()
+                        .fullPath()
+                        .replace("{name}", name)
+                        .replace("{otherFeedId}", name)
+                        .equals(path))
             .findFirst()
             .orElseThrow(() -> new IllegalStateException("no endpoint for " + request));
     Map<String, List<String>> query = new QueryStringDecoder(request.uri()).parameters();
@@ -109,7 +119,8 @@ final class HubApi implements QuerySupervisor {
             request.method(), path, query, header -> null, body(request), true, true);
     try {
       return endpoint.handle(
-          new HttpCall(received, Map.of("name", name), CALLER, true, api, null, this));
+          new HttpCall(
+              received, Map.of("name", name, "otherFeedId", name), CALLER, true, api, null, this));
     } catch (DefraException rejection) {
       return ErrorResponses.of(rejection, endpoint.operation().errorForm());
     }

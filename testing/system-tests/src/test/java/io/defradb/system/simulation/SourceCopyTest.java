@@ -508,7 +508,6 @@ class SourceCopyTest extends SourceOnNode {
     addSchema("type $T { n: Int }");
     startSource("snapshot.mode=no_data");
     source.turn();
-    assertThat(source.committed()).as("the first heartbeat").hasSize(1);
     create(1);
     await().atMost(PATIENCE).pollInSameThread().until(() -> source.turnAndDrop() > 0);
     assertThat(hasWarned("dropped a heartbeat")).isFalse();
