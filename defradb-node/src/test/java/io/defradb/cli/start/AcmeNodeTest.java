@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that is started with {@code --tls-domain} serves its clients across renewals. */
-@Tag("slow")
+@Tag("long")
 class AcmeNodeTest {
   /** Includes the backoff after a certificate that a busy machine has received late. */
   private static final Duration PATIENCE = Duration.ofMinutes(3);

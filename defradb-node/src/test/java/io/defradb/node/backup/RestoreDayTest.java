@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks what a restore keeps, takes away and reports, beyond the operations of {@link
  * RestoreModelTest}.
  */
-@Tag("slow")
+@Tag("long")
 class RestoreDayTest {
   private static final String RESTORE = "backup restore target --rootdir new";
 

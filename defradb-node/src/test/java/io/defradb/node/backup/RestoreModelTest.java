@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Restores random histories to random points, and compares the node with a model. {@code
  * -Drestore.minutes=N} runs consecutive seeds for that time.
  */
-@Tag("slow")
+@Tag("long")
 @Tag("seeded")
 class RestoreModelTest {
   private static final SeedRange SEEDS = SeedRange.of("restore", 1, 2);

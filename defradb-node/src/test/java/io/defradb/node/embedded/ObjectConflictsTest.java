@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three devices and their hub edit the same objects. */
-@Tag("slow")
+@Tag("long")
 class ObjectConflictsTest {
   record Place(String city, String street) {}
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code defradb migrate} between two nodes of this project. */
 @Timeout(120)
-@Tag("slow")
+@Tag("long")
 class MigrationTest {
   private static final int DOCUMENTS = 200;
   private static final String POLICY =

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A hub behind nginx, under a path, and a real Squid with a password. Only Squid can resolve the
  * hub's name.
  */
-@Tag("slow")
+@Tag("long")
 class ClosedNetworkTest {
   private static final String NGINX =
       """

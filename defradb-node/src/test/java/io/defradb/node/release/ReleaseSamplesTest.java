@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * This build continues the peers, the fleet and the backups that a release has left, years later.
  * The nodes listen on other ports than they did then, so {@code --peers} connects them.
  */
-@Tag("slow")
+@Tag("long")
 class ReleaseSamplesTest {
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;

@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * is killed writes Avro to a JDBC catalog in PostgreSQL, and a second worker JSON to a REST
  * catalog. The long run has {@code -Diceberg.kills=20 -Diceberg.commits=1000}.
  */
-@Tag("slow")
+@Tag("long")
 class IcebergConnectorTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final TableIdentifier CUSTOMERS = TableIdentifier.of("lake", "customer");

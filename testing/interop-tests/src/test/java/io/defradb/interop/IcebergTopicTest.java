@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The Iceberg connector meets the accidents that only a real broker can show. */
-@Tag("slow")
+@Tag("long")
 class IcebergTopicTest {
   private static final String TOPIC = "shop.Item";
   private static final String SINK = "lake";

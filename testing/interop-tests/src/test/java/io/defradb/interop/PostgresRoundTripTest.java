@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>{@code -Droundtrip.seeds} sets the number of tables, {@code -Droundtrip.operations} the
  * statements for each, and {@code -Droundtrip.from} the first seed.
  */
-@Tag("slow")
+@Tag("long")
 class PostgresRoundTripTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int OPERATIONS = Integer.getInteger("roundtrip.operations", 200);

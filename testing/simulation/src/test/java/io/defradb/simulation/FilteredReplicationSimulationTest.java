@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * A replicator with a filter between two nodes that are killed and parted. {@code
  * -Dfilter.seeds=10000} runs more seeds, {@code -Dfilter.seed=17} a single one.
  */
-@Tag("slow")
+@Tag("long")
 class FilteredReplicationSimulationTest {
   private static final String SDL = "type User { name: String age: Int }";
   private static final int LIMIT = 50;

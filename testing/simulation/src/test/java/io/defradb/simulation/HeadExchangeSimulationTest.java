@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * Nodes that only subscribe to collections, so that the exchange of heads alone brings what they
  * missed. {@code -Dexchange.seeds=10000} runs more seeds, {@code -Dexchange.seed=17} a single one.
  */
-@Tag("slow")
+@Tag("long")
 class HeadExchangeSimulationTest {
   private static final List<String> FOLLOWED = List.of("User", "Event");
   private static final int STEPS = 60;

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * Runs complete nodes with all simulated failures. {@code -Dnodes.seeds=10000} runs more seeds,
  * from {@code -Dnodes.from=1}; {@code -Dnodes.seed=17} runs a single one.
  */
-@Tag("slow")
+@Tag("long")
 class NodesSimulationTest {
   private static final int STEPS = 60;
 

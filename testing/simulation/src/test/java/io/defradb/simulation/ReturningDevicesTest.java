@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Devices lose their hub at the same moment, write while it is unavailable, and return to it. */
-@Tag("slow")
+@Tag("long")
 class ReturningDevicesTest {
   private static final int DEVICES = Integer.getInteger("return.devices", 24);
   private static final Duration OUTAGE = Duration.ofSeconds(Long.getLong("return.outage", 120));

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Plants one wrong value among {@code -Dcompare.rows} rows. The command runs as a process with a
  * small heap, and must find and repair it.
  */
-@Tag("slow")
+@Tag("long")
 class LargeTableTest {
   private static final int ROWS = Integer.getInteger("compare.rows", 2_000);
   private static final Kind KIND = Kind.valueOf(System.getProperty("compare.kind", "WAREHOUSE"));

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Both connectors log in to a node or to a proxy that requires a login, in a real worker. */
-@Tag("slow")
+@Tag("long")
 class ConnectorLoginsSystemTest {
   private static final String OWNER =
       Identity.generate(KeyType.SECP256K1, new SplittableRandom(7)).privateKey().raw().toHex();

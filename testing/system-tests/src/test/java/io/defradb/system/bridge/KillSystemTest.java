@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
  * sink, node, source, topic. {@code -Dkill.runs=20} sets the number of kills. The events of each
  * run and a summary are written to {@code target/kills.md}.
  */
-@Tag("slow")
+@Tag("long")
 @Tag("seeded")
 class KillSystemTest {
   private static final int RUNS = Integer.getInteger("kill.runs", 3);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sink while its node is unavailable, replaced or secured, in the distributed worker. */
-@Tag("slow")
+@Tag("long")
 class SinkNodeSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String SCHEMA =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Sinks that add increments while their node, which may have peers, gets an older copy of its data.
  */
-@Tag("slow")
+@Tag("long")
 class SinkRestoreSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int KEYS = 20;

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections of the source to its node, in a real worker. */
-@Tag("slow")
+@Tag("long")
 class SourceAccessSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String KEY =

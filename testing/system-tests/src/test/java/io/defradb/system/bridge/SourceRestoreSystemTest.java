@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Sources that start after a restore of their node, in a worker that does not send exactly once.
  */
-@Tag("slow")
+@Tag("long")
 class SourceRestoreSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @EnabledIf(value = "isBrowserThere", disabledReason = "no Chromium with its driver")
-@Tag("slow")
+@Tag("long")
 class ConsoleTest
     implements AppearanceCases,
         ListCases,

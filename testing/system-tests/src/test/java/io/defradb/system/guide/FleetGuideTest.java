@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Types the commands of {@code docs/fleet.md}, changing only ports and listen addresses. */
-@Tag("slow")
+@Tag("long")
 class FleetGuideTest {
   @TempDir Path home;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the commands of Getting Started that need two nodes, and those of the peer-to-peer guide,
  * changing only the ports.
  */
-@Tag("slow")
+@Tag("long")
 class PeersGuideTest {
   private static final Duration WAIT = Duration.ofMinutes(3);
   private static final String USER =
