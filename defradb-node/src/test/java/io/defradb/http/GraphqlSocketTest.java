@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The server follows {@code graphql-transport-ws}, and stays within its limits. */
+@Tag("slow")
 class GraphqlSocketTest {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Duration FAR = Duration.ofMinutes(2);

@@ -30,10 +30,12 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.streams.StreamsConfig;
 import org.apache.kafka.streams.Topology;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows a topic through the accidents of a node, a source and a broker. */
+@Tag("slow")
 class AccidentsTest {
   private static final SweepRule HALF = Rows.DEFAULT.sweeps();
 

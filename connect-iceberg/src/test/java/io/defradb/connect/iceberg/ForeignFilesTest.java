@@ -12,9 +12,11 @@ import java.util.stream.Stream;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An erasure names the unused files of other programs that may have its values. */
+@Tag("slow")
 class ForeignFilesTest extends LakeFixture {
   private OtherEngine engine;
 

@@ -10,11 +10,13 @@ import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A table survives what other programs do to it while the connector is stopped. */
+@Tag("slow")
 class OtherMaintenanceTest extends LakeFixture {
   private OtherEngine engine;
 

@@ -16,12 +16,14 @@ import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Removes the rows that a complete snapshot lacks. {@code IcebergConnectorTest} has a broker. */
+@Tag("slow")
 class SweepTest extends LakeFixture {
   private static final String COMPLETE = "shard=0/1 continues=first complete=true";
   private static final List<String> ALL = List.of("a Ann 1", "b Bob 1", "c Cid 1", "d Dan 1");

@@ -25,12 +25,14 @@ import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tasks that are stopped and restarted with another value of {@code defradb.shards}. */
+@Tag("slow")
 class ChangedShardsTest {
   private static final int[] NUMBERS = {1, 2, 3, 4, 6};
   private static final Duration PATIENCE = Duration.ofMinutes(2);

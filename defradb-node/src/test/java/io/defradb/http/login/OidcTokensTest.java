@@ -14,9 +14,11 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Verifies the tokens of a provider on loopback that rotates its key and has outages. */
+@Tag("slow")
 class OidcTokensTest {
   private static final Duration CACHED = Duration.ofMillis(100);
   private static final Duration WAIT = Duration.ofMinutes(1);

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A right that is revoked, expires or loses its collection also ends for what is open or stored.
  */
+@Tag("slow")
 class EndOfRightsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String FEED = "/api/v0/changes?include=after";

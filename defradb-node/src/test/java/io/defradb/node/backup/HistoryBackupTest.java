@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of all commits. A restored node has the same blocks. */
+@Tag("slow")
 class HistoryBackupTest {
   private static final String SDL =
       "type A @branchable {n: Int s: String c: Int @crdt(type: pncounter) b: B}"

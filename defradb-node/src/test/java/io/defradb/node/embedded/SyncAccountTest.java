@@ -19,10 +19,12 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sync delivers the writes of its database, or says that it does not. */
+@Tag("slow")
 class SyncAccountTest {
   record Job(@Id String id, String owner, String report) {}
 

@@ -37,10 +37,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses one class on an embedded database and on its hub, whose type has another history. */
+@Tag("slow")
 class SyncedObjectsTest {
   record Task(@Id String id, String status, String owner) {}
 

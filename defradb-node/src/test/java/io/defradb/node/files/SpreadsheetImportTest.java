@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as spreadsheets save them give the right values, or an error that names a flag. */
+@Tag("slow")
 class SpreadsheetImportTest {
   private static final String FIELDS = "name: String price: Float day: DateTime";
   private static final String PLAIN = "name,price,day\nZoë,1234.5,2024-01-31\nBob,-2,2024-02-01\n";

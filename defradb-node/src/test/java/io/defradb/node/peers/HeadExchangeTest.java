@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Complete nodes that compare and exchange their documents over sockets. */
+@Tag("slow")
 class HeadExchangeTest {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final int DOCUMENTS = 300;

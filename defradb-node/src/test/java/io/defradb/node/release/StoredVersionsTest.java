@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * SampleStoreMaker} and {@link ReleaseSamplesMaker} create them, with the requests and their
  * responses at that time.
  */
+@Tag("slow")
 class StoredVersionsTest {
   @TempDir Path root;
 

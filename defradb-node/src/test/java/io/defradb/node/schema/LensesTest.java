@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Migrations between versions, and transforms of views, through the interfaces for users. */
+@Tag("slow")
 class LensesTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 

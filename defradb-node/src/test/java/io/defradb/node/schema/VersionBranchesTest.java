@@ -11,6 +11,7 @@ import io.defradb.node.testing.TestNodes;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Two versions of a collection that are patches of the same one, each with its own additional
  * field.
  */
+@Tag("slow")
 class VersionBranchesTest {
   @TempDir Path root;
   private DefraNode node;

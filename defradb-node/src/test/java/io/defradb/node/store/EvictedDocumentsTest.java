@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks over HTTP what sinks, relations and views see of evicted documents. */
+@Tag("slow")
 class EvictedDocumentsTest {
   private static final String SDL =
       "type Site @key(fields: [\"code\"]) { code: String name: String pumps: [Pump] }"

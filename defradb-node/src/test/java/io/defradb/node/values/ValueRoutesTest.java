@@ -51,6 +51,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * take turns on one folder. {@code -Dvalues.seeds=100} runs more seeds, {@code -Dvalues.seed=17}
  * one.
  */
+@Tag("slow")
 class ValueRoutesTest {
   private static final int SAMPLES_PER_KIND = 2;
   private static final String FIELDS =
@@ -91,7 +92,6 @@ class ValueRoutesTest {
   }
 
   @Test
-  @Tag("slow")
   void givenBoundaryValues_whenWrittenAndReadByAllRoutes_thenTheyAreEqualOrRejected()
       throws Exception {
     check(ValueSample.boundaries());

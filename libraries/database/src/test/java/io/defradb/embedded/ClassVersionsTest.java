@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles random pairs of class versions, writes with both, and lets a plain Jackson mapper judge.
  */
 @Tag("seeded")
+@Tag("slow")
 class ClassVersionsTest {
   private static final ObjectMapper JACKSON =
       new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);

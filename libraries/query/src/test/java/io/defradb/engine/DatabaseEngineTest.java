@@ -36,10 +36,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the contents of the files of an encrypted database after it was closed. */
+@Tag("slow")
 class DatabaseEngineTest {
   private static final Bytes KEY = Bytes.wrap(new byte[32]);
   private static final byte[] NAME = {'n'};

@@ -13,11 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No text makes the parser hang or throw an unexpected exception. */
+@Tag("slow")
 class HostileRequestTest {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String MARKS = "{}()[]:$!@\"\\,.#&|=-0aT_ \n";

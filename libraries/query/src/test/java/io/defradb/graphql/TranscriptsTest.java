@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The requests of the reference's own integration tests: the parser accepts what the reference
  * answered, and rejects with the same text what it rejected before execution.
  */
+@Tag("slow")
 class TranscriptsTest {
   /** The minimum number of requests; fewer mean that the recordings are incomplete. */
   private static final int REQUESTS_MIN = 6_000;

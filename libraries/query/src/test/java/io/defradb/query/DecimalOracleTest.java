@@ -23,9 +23,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Compares queries on decimal fields with {@link BigDecimal}, by scans and by indexes. */
+@Tag("slow")
 class DecimalOracleTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final int ROWS = 60;

@@ -21,12 +21,14 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows a topic through the accidents of a node, a source and a broker. Each run is a new writer.
  */
+@Tag("slow")
 class LakeAccidentsTest {
   private static final String TOPIC = "defradb.User";
   private static final String UUID_ID = "bae-00000000-0000-5000-9000-000000000001";

@@ -14,12 +14,14 @@ import java.sql.Connection;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Collections, folders, fields and values whose names or characters have a special meaning. */
+@Tag("slow")
 class LakeNamesTest {
   private final ObjectMapper json = new ObjectMapper();
   @TempDir Path temporary;

@@ -20,12 +20,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Proves that a lagging table causes no alarm, and that a stopped table is not called equal. */
+@Tag("slow")
 class ChangesUnderWayTest {
   @RegisterExtension
   final NodeExtension hub = NodeExtension.withTypes(Pipeline.USER).withPeerPort();

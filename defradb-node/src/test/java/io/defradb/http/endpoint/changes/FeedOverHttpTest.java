@@ -45,11 +45,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Change feed and ingest as a connector uses them: over HTTP, with a real store. */
+@Tag("slow")
 class FeedOverHttpTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String POSITION =

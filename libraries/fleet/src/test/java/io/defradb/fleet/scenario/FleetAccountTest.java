@@ -21,11 +21,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every write that a device has accepted is delivered, or is in its account. */
+@Tag("slow")
 class FleetAccountTest {
   private static final String YAML =
       """
@@ -143,6 +145,7 @@ class FleetAccountTest {
   }
 
   @Test
+  @Tag("long")
   void givenADeliveredDocumentWhosePastIsTooLong_whenItIsDeletedOutside_thenThatIsWithheld() {
     create(north, "Reading", "{'site':'stray'}");
     DocId docId = createAndMoveOut(false);

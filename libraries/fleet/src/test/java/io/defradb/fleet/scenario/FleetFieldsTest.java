@@ -31,9 +31,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Protected fields in a simulated fleet. */
+@Tag("slow")
 class FleetFieldsTest {
   private static final String YAML =
       "name: firm\nhubs:\n  - name: hub-a\n  - name: hub-b\nschema: |\n  "

@@ -7,11 +7,13 @@ import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the bytes, priorities and rate limits between simulated members of a fleet. */
+@Tag("slow")
 class FleetLinkTest {
   private static final String YAML =
       """

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Adds the rows of a fleet to {@code PeerMatrixTest}. The peer has the fleet's types and does not
  * restrict itself, so that only the other side's checks decide.
  */
+@Tag("slow")
 class FleetMatrixTest {
   private static final String YAML =
       """

@@ -24,11 +24,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A revocation reaches every member that has a copy, also when the document no longer flows. */
+@Tag("slow")
 class FleetRevocationsTest {
   private static final String YAML =
       "name: firm\nhubs:\n  - name: hub-a\nschema: |\n  type Other { text: String } "

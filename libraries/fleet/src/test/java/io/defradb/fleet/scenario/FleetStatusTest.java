@@ -30,11 +30,13 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hub's status shows what is overdue, withheld or lost, until it ends or is acknowledged. */
+@Tag("slow")
 class FleetStatusTest {
   private static final String YAML =
       """

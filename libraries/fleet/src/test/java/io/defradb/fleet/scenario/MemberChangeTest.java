@@ -22,11 +22,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests devices that keep their data while their labels, role or hub change. */
+@Tag("slow")
 class MemberChangeTest {
   private final SimulatedFleet fleet = new SimulatedFleet(1, YAML);
   private final SimulatedMember hub = fleet.hub;

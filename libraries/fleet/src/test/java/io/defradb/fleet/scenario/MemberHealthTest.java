@@ -12,9 +12,11 @@ import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A member whose machine is at fault is not ok. */
+@Tag("slow")
 class MemberHealthTest {
   private static final String YAML =
       """

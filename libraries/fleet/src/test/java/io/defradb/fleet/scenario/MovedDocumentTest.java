@@ -19,9 +19,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A cut history does not hide the unsent writes of a document that has left its filter. */
+@Tag("slow")
 class MovedDocumentTest {
   private static final String YAML =
       """

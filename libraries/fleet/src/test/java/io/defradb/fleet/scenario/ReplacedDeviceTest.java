@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the writes of a device win against those of the device that it replaces. */
+@Tag("slow")
 class ReplacedDeviceTest {
   private static final String PUMP =
       "type Pump { name: String @key state: String starts: Int @crdt(type: pncounter) }";

@@ -21,11 +21,13 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a restore of a member does not conceal the undelivered writes of its last report. */
+@Tag("slow")
 class RestoredAccountTest {
   private static final String YAML =
       """

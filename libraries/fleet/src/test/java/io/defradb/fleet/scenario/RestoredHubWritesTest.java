@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The new writes of a restored hub win against its lost commits, or the hub reports them. */
+@Tag("slow")
 class RestoredHubWritesTest {
   private static final String YAML =
       """
@@ -211,7 +212,6 @@ class RestoredHubWritesTest {
         .isEqualTo(states(plant.pump));
   }
 
-  @Tag("slow")
   @ParameterizedTest
   @CsvSource({"both", "up"})
   void givenAKeyWhoseMarkerHasExpired_whenADeviceCreatesItAgain_thenItWinsWithAWarning(

@@ -30,9 +30,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that operations which strand a backlog need a confirmation. */
+@Tag("slow")
 class StrandingTest {
   private final SimulatedFleet fleet = new SimulatedFleet(1, YAML);
   private final SimulatedMember hub = fleet.hub;

@@ -24,9 +24,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A commit may have any number of field blocks and is stored in one entry of the log. */
+@Tag("slow")
 class LargeCommitTest {
   private static final int FIELDS = 33;
   private static final Bytes TWO_MEBIBYTES = Bytes.wrap(new byte[2 << 20]);

@@ -38,6 +38,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Checks what an admitted peer with limited rights can read and write. The peer enforces nothing.
  */
+@Tag("slow")
 class EnforcedSharingTest {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 

@@ -32,11 +32,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Documents leave a node only after a confirmation, and stay away until they are requested. */
+@Tag("slow")
 class EvictionTest extends RetentionNodes {
   @Test
   void givenReplicationInBothDirections_whenEvicted_thenNothingIsDeletedOrFetchedBack() {

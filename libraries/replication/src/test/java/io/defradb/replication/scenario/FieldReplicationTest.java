@@ -36,12 +36,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Protected fields among peers outside a fleet, on a simulated network without encryption. */
+@Tag("slow")
 class FieldReplicationTest {
   private final MemoryNetwork network = new MemoryNetwork(new Random(1));
   private final ByteArrayOutputStream sent = new ByteArrayOutputStream();

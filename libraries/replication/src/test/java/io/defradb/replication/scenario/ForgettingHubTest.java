@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hub without a keeper receives commits of a document that only Kafka still has. */
+@Tag("slow")
 class ForgettingHubTest extends RetentionNodes {
   private final SimulatedNode other = node("other", true);
 

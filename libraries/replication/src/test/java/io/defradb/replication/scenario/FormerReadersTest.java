@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks what the feed tells a reader about a document that it may no longer read. */
+@Tag("slow")
 class FormerReadersTest extends RetentionNodes {
   private final Principal reader = new Principal(node("reader", true).did());
   private final DocId note =

@@ -16,12 +16,14 @@ import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A document with a cut history merges late and repeated commits like a document with all its
  * history.
  */
+@Tag("slow")
 class HistoryCutTest extends RetentionNodes {
   private final SimulatedNode late = node("late", true);
   private final DocId docId = create(edge, "meter");

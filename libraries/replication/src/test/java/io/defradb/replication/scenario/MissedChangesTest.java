@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * A simulated subscriber that supports only the reference's protocols, so that nothing but the
  * writer can bring it what it has missed.
  */
+@Tag("slow")
 class MissedChangesTest {
   private static final Duration MOMENT = Duration.ofSeconds(5);
   private static final int STEPS = 60;

@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two nodes outside a fleet compare what they hold, and heal what one of them has lost. */
+@Tag("slow")
 class PeerCheckTest extends RetentionNodes {
 
   private List<DocumentDifference> compare(SimulatedNode here, SimulatedNode there) {

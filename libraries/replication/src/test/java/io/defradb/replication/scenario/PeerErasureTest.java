@@ -30,9 +30,11 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Erases documents among simulated nodes outside a fleet. */
+@Tag("slow")
 class PeerErasureTest extends RetentionNodes {
   private static String erase(SimulatedNode node, DocId docId) {
     return erase(node, READING, docId, Principal.ANONYMOUS);

@@ -42,6 +42,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -53,6 +54,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * descriptor that is neither in a {@link PeerWay} nor in a {@link PeerProbe} fails the first test.
  * {@code FleetMatrixTest} has the rows of a fleet.
  */
+@Tag("slow")
 class PeerMatrixTest {
 
   /** The calls that list documents without transferring them. */

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Replicators and requests for a protected document while trust and relations change. {@link
  * PeerMatrixTest} has every role with every protocol.
  */
+@Tag("slow")
 class PeerRightsTest {
   private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -40,6 +40,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Outside a fleet, a protected document stays protected on every Java node that receives it. */
+@Tag("slow")
 class ProtectedCopiesTest {
   private static final Principal BOB = new Principal("did:key:bob");
   private static final Principal EVE = new Principal("did:key:eve");

@@ -21,12 +21,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A node that is restored from an older copy gets its later commits back from its targets. */
+@Tag("slow")
 class RestoredNodeTest {
   private static final String SDL =
       "type Turbine { serial: String state: String site: String hours: Int @crdt(type: pncounter) }"

@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Simulated nodes that subscribe to documents without a topic, or are in different subnets. */
+@Tag("slow")
 class SubscribedDocumentsTest {
   private static final Topics NO_DOCUMENTS = new Topics("", 0, false);
   private static final Duration GOSSIP = Duration.ofSeconds(2);

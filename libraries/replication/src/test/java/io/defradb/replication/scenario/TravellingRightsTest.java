@@ -29,11 +29,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Owners and relationships replicate with their documents, on a simulated network. */
+@Tag("slow")
 class TravellingRightsTest {
   private static final Principal ANN = new Principal("did:key:ann");
   private static final Principal BOB = new Principal("did:key:bob");

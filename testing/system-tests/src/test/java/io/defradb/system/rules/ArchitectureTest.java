@@ -15,11 +15,13 @@ import java.security.Security;
 import java.time.Instant;
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /** Checks the layers of all modules together, and the conventions of the code. */
+@Tag("slow")
 class ArchitectureTest extends LayerRules {
   @Override
   protected JavaClasses importClasses() {

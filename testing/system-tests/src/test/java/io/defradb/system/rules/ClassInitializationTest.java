@@ -20,12 +20,14 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The JVM locks a class while it initializes the class. If the initializations of two classes need
  * each other, and two threads begin them at the same moment, both threads wait forever.
  */
+@Tag("slow")
 class ClassInitializationTest {
   private final Map<JavaClass, List<JavaClass>> needed = new HashMap<>();
 

@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that no peer can reach the database except through its view. */
+@Tag("slow")
 class PeerGateTest {
   private static final String REPLICATION = "io.defradb.replication.";
 

@@ -6,9 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Replication and fleets leave backoffs and the state of their tasks to the scheduler. */
+@Tag("slow")
 class SchedulingRulesTest {
   private static JavaClasses classes;
 

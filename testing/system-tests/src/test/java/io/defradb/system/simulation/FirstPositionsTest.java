@@ -10,11 +10,13 @@ import javax.management.JMException;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.apache.kafka.connect.data.Struct;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A source that is stopped before any of its records has reached Kafka. */
+@Tag("slow")
 class FirstPositionsTest extends SourceOnNode {
   private static final String ABOVE_1 = "collection.filter={\"$T\": {\"n\": {\"_gt\": 1}}}";
 

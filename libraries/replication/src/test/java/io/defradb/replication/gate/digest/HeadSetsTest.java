@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class HeadSetsTest {
   private static final int CHAINS_PER_TURN = 100;
   private static final int STORED_FROM = 500;

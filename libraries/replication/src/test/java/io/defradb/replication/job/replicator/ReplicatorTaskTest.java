@@ -26,8 +26,10 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ReplicatorTaskTest {
   private final MemoryHosts hosts = new MemoryHosts(5);
   private final MemoryNode a = new MemoryNode(hosts, "a", "type User { name: String }");

@@ -43,8 +43,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class KeyExchangeTest {
   private static final String SDL = "type User { name: String n: Int @crdt(type: pncounter) }";
   private static final EncryptionChoice ENCRYPTED = new EncryptionChoice(true, Set.of("n"));

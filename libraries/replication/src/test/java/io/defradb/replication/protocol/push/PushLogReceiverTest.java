@@ -30,8 +30,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class PushLogReceiverTest {
   private static final String SDL = "type User { name: String n: Int @crdt(type: pncounter) }";
   private static final String BRANCHABLE = "type User @branchable { name: String }";
