@@ -285,8 +285,9 @@
               </artifactSet>
               <filters>
                 <filter>
-                  <artifact>io.defradb:defradb-database</artifact>
+                  <artifact>io.defradb:*</artifact>
                   <excludes>
+                    <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>module-info.class</exclude>
                   </excludes>
                 </filter>

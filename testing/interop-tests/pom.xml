@@ -13,7 +13,6 @@
   <description>Other projects' transforms and sinks, fed with what the source connector writes.</description>
 
   <properties>
-    <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <maven.install.skip>true</maven.install.skip>
     <forkCount>2</forkCount>
   </properties>
@@ -71,6 +70,20 @@
       <!-- Only for the order: this module is built last, and the brokers of the two never run at once. -->
       <groupId>io.defradb</groupId>
       <artifactId>system-tests</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <!-- Only for the order. -->
+      <groupId>io.defradb</groupId>
+      <artifactId>simulation</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -331,6 +344,25 @@
           <execution>
             <id>default-test</id>
             <phase>integration-test</phase>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- .mvn/jvm.config hides Maven's summary. This module runs only after all others have passed. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>result</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target xmlns:if="ant:if">
+                <echo level="info" message="BUILD SUCCESS" if:true="${tests.quiet}"/>
+              </target>
+            </configuration>
           </execution>
         </executions>
       </plugin>

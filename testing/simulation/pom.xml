@@ -15,7 +15,6 @@
   <properties>
     <!-- Simulations need optimized code. With less inlining, compiling it takes less time. -->
     <argLine>-XX:+UseSerialGC -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=9</argLine>
-    <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <maven.install.skip>true</maven.install.skip>
     <forkCount>2</forkCount>
   </properties>

@@ -13,7 +13,6 @@
   <description>Broker, Connect worker and nodes together; the rules of the architecture.</description>
 
   <properties>
-    <jar.skipIfEmpty>true</jar.skipIfEmpty>
     <maven.install.skip>true</maven.install.skip>
     <forkCount>2</forkCount>
   </properties>

@@ -3,8 +3,6 @@ package io.defradb.telemetry;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.OutputStream;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +25,7 @@ public final class NodeLogging {
       System.setProperty(PROVIDER, BareLogback.class.getName());
       System.setProperty("slf4j.internal.verbosity", "WARN");
     }
-    OutputStream out =
-        new FileOutputStream(settings.isStdout() ? FileDescriptor.out : FileDescriptor.err);
-    configure(settings, out);
+    configure(settings, settings.isStdout() ? System.out : System.err);
   }
 
   /** Configures logging to the given stream. */

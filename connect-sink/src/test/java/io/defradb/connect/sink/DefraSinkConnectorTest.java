@@ -277,8 +277,8 @@ class DefraSinkConnectorTest {
     Map<String, String> settings = new HashMap<>();
     sample
         .path("config")
-        .fields()
-        .forEachRemaining(e -> settings.put(e.getKey(), e.getValue().asText()));
+        .properties()
+        .forEach(e -> settings.put(e.getKey(), e.getValue().asText()));
     assertThat(settings).containsEntry("name", sample.path("name").asText());
     settings.put("defradb.url", "http://127.0.0.1:1");
     assertThat(faults(settings)).containsOnlyKeys("defradb.url");

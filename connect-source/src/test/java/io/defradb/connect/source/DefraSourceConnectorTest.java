@@ -122,8 +122,8 @@ class DefraSourceConnectorTest {
     Map<String, String> settings = new HashMap<>();
     sample
         .path("config")
-        .fields()
-        .forEachRemaining(e -> settings.put(e.getKey(), e.getValue().asText()));
+        .properties()
+        .forEach(e -> settings.put(e.getKey(), e.getValue().asText()));
     settings.put("defradb.url", "http://127.0.0.1:1");
     assertThat(faults(settings)).containsOnlyKeys("defradb.url");
   }

@@ -27,10 +27,12 @@ class ImageScriptsTest {
 
   /** Runs a program with these variables only, and returns its exit code. */
   private static int run(Path program, Map<String, String> environment) throws Exception {
-    var builder = new ProcessBuilder(program.toAbsolutePath().toString()).inheritIO();
+    var builder = new ProcessBuilder(program.toAbsolutePath().toString()).redirectErrorStream(true);
     builder.environment().keySet().retainAll(List.of("PATH"));
     builder.environment().putAll(environment);
-    return builder.start().waitFor();
+    Process process = builder.start();
+    process.getInputStream().transferTo(System.out);
+    return process.waitFor();
   }
 
   @ParameterizedTest

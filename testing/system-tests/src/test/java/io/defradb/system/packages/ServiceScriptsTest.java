@@ -51,10 +51,12 @@ class ServiceScriptsTest {
             .replace("/run/", folder + "/run/");
     var command = new ArrayList<>(List.of("sh", "-c", text, script));
     command.addAll(List.of(arguments.split(" ")));
-    var builder = new ProcessBuilder(command).inheritIO();
+    var builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().merge("PATH", folder.resolve("bin") + ":", (path, own) -> own + path);
     builder.environment().put("DISABLED", isEnabled ? "0" : "1");
-    assertThat(builder.start().waitFor()).isZero();
+    Process process = builder.start();
+    process.getInputStream().transferTo(System.out);
+    assertThat(process.waitFor()).isZero();
     List<String> calls = Files.readAllLines(folder.resolve("calls"));
     return calls.isEmpty() ? "" : calls.get(calls.size() - 1);
   }

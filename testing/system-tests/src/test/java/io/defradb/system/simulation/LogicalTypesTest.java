@@ -21,11 +21,13 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The types of columns pass through a sink, a real node and a source. */
+@Tag("slow")
 class LogicalTypesTest extends SharedNode {
   private static final String SINK = "auto.create=true;logical.types.enabled=true";
   private static final String TYPED = "logical.types.enabled=true";

@@ -14,11 +14,13 @@ import java.util.Map;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A version field makes a document independent of the order in which its records arrive. */
+@Tag("slow")
 class SinkVersionsTest extends SharedNode {
   private static final String KEY = "{'id':1}";
   private static final String VERSIONED = "version.field=v;delete.enabled=true";
