@@ -56,7 +56,17 @@ public record RetentionPolicy(
   }
 
   /** Validates the policy. Throws INVALID_ARGUMENT. */
-  public RetentionPolicy {
+  // JDK 17 drops @Nullable from a compact constructor, and other modules pass null.
+  public RetentionPolicy(
+      @Nullable Duration evictAfter,
+      String filter,
+      long maxBytes,
+      int keepCommits,
+      @Nullable Duration keepFor,
+      List<String> keepers,
+      int confirmations,
+      String connector,
+      Set<Option> options) {
     keepers = List.copyOf(keepers);
     options = Set.copyOf(options);
     require(
@@ -81,6 +91,15 @@ public record RetentionPolicy(
           connector.isEmpty() || options.contains(Option.ACCEPT_LIMITS),
           "without a keeper, only Kafka has what this node removes: queries, snapshots, backups and peers no longer get it. Choose accept-limits to agree");
     }
+    this.evictAfter = evictAfter;
+    this.filter = filter;
+    this.maxBytes = maxBytes;
+    this.keepCommits = keepCommits;
+    this.keepFor = keepFor;
+    this.keepers = keepers;
+    this.confirmations = confirmations;
+    this.connector = connector;
+    this.options = options;
   }
 
   private static boolean isAge(@Nullable Duration age) {

@@ -31,10 +31,28 @@ public record CollectionDraft(
     DocumentIdentity identity,
     CollectionVersion.Source.@Nullable Query source) {
 
-  public CollectionDraft {
-    fields = List.copyOf(fields);
-    indexes = List.copyOf(indexes);
-    vectorEmbeddings = List.copyOf(vectorEmbeddings);
+  // JDK 17 drops @Nullable from a compact constructor, and other modules pass null.
+  public CollectionDraft(
+      String name,
+      List<Field> fields,
+      List<IndexRequest> indexes,
+      CollectionVersion.@Nullable Policy policy,
+      boolean isMaterialized,
+      boolean isBranchable,
+      boolean isEmbeddedOnly,
+      List<CollectionVersion.VectorEmbedding> vectorEmbeddings,
+      DocumentIdentity identity,
+      CollectionVersion.Source.@Nullable Query source) {
+    this.name = name;
+    this.fields = List.copyOf(fields);
+    this.indexes = List.copyOf(indexes);
+    this.policy = policy;
+    this.isMaterialized = isMaterialized;
+    this.isBranchable = isBranchable;
+    this.isEmbeddedOnly = isEmbeddedOnly;
+    this.vectorEmbeddings = List.copyOf(vectorEmbeddings);
+    this.identity = identity;
+    this.source = source;
   }
 
   /**
