@@ -38,6 +38,7 @@ final class LineAppender extends AppenderBase<ILoggingEvent> {
     }
     try {
       out.write(text.toString().getBytes(StandardCharsets.UTF_8));
+      out.flush();
     } catch (IOException lost) {
       return; // a full disk may have space for the next line
     }
