@@ -33,6 +33,7 @@ class MissedChangesTest {
   private MemoryNetwork network;
   private SimulatedNode writer;
   private SimulatedNode reader;
+  private int created;
 
   private SimulatedNode node(String name, boolean isPlain, List<PeerAddresses> peers, long seed) {
     var node =
@@ -54,7 +55,7 @@ class MissedChangesTest {
 
   private void write(Random random) {
     if (documents.isEmpty() || random.nextInt(3) == 0) {
-      String json = "{\"name\":\"n" + random.nextInt(1_000) + "\"}";
+      String json = "{\"name\":\"n" + created++ + "\"}";
       documents.add(writer.replica().create("User", json, EncryptionChoice.NONE));
     } else if (random.nextInt(6) == 0) {
       writer.replica().delete("User", documents.remove(random.nextInt(documents.size())));
