@@ -32,14 +32,21 @@ public final class WorkerFile {
   }
 
   private static Optional<Boolean> usesTransactions() {
+    if (command().matches("\\S*\\.ConnectStandalone .*")) {
+      return Optional.of(false); // a standalone worker ignores the setting
+    }
     return read()
         .map(worker -> worker.getProperty("exactly.once.source.support", "").strip())
         .map("enabled"::equalsIgnoreCase);
   }
 
+  private static String command() {
+    return System.getProperty("sun.java.command", "");
+  }
+
   /** Returns nothing if the worker was started in another way, or its file cannot be read. */
   static Optional<Properties> read() {
-    Matcher command = COMMAND.matcher(System.getProperty("sun.java.command", ""));
+    Matcher command = COMMAND.matcher(command());
     if (!command.matches()) {
       return Optional.empty();
     }
