@@ -100,7 +100,7 @@ services:
       - invitations:/invitations:ro
 
   kafka:
-    image: apache/kafka:4.4.0
+    image: apache/kafka:4.3.1
     environment:
       KAFKA_LOG_DIRS: /var/lib/kafka/data
       KAFKA_NODE_ID: "1"

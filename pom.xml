@@ -94,7 +94,7 @@
     <jna.version>5.19.1</jna.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kafka-rocksdb.version>10.1.3</kafka-rocksdb.version>
-    <kafka.version>4.4.0</kafka.version>
+    <kafka.version>4.3.1</kafka.version>
     <logback.version>1.6.10</logback.version>
     <lz4.version>1.17.1</lz4.version>
     <micrometer.version>1.18.1</micrometer.version>

@@ -56,7 +56,6 @@ public final class DocumentTable {
    * @param events the source connector's topic of one collection
    * @param store name of the state store, keyed by DocID
    */
-  @SuppressWarnings("deprecation") // A partitioner must implement this deprecated method.
   public static KTable<String, JsonNode> of(StreamsBuilder builder, String events, String store) {
     Serde<JsonNode> json = JsonSerde.create();
     StoredValues.addStore(builder, TableProcessor.NAME);
