@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Rotates the backups of a node that loses, renews or restores its store. */
-@Tag("long")
+@Tag("slow")
 class BackupRotationTest {
   private static final String ITEMS = "type Item { n: Int }";
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Restores a backup as of an earlier point. {@code -Drollback.seeds=N} runs more histories. */
-@Tag("long")
+@Tag("slow")
 class RestoreAsOfTest {
   private static final String SDL =
       "type Item @branchable { n: Int @key generation: Int text: String @index"

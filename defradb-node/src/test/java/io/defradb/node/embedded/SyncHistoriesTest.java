@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * Makes random changes on three embedded databases while their syncs and the hub stop and start.
  * {@code -Dsync.seeds} sets the number of seeds.
  */
-@Tag("long")
+@Tag("slow")
 class SyncHistoriesTest {
   private static final int DEVICES = 3;
 

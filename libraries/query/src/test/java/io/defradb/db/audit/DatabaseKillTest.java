@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills a process that writes, and checks its store. {@code -Dkill.rounds=200} runs more rounds,
  * {@code -Dkill.seed=1} another sequence.
  */
-@Tag("slow")
+@Tag("long")
 @Tag("seeded")
 class DatabaseKillTest {
   private static final int ROUNDS = Integer.getInteger("kill.rounds", 7);
