@@ -227,6 +227,12 @@ class CorrectedResultsTest {
         .hasMessageStartingWith("an aggregate of aggregates matches different");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"{B{_sum(as:{field:_sum})}}", "{_sum(A:{field:_sum}) A{_sum(l:{})}}"})
+  void givenNoInnerAggregate_whenItIsAggregated_thenTheErrorSaysWhatIsNeeded(String request) {
+    assertThatThrownBy(() -> data(request)).hasMessageContaining("that has the inner aggregate");
+  }
+
   @Test
   void givenAnIntegerInAListOfJson_whenSearchedByALiteral_thenItIsFound() {
     created("J", "[{n:1,j:{l:[1,2]}},{n:2,j:{l:['a']}}]");

@@ -172,6 +172,16 @@ final class AggregatePlanner {
 
   private AggregateTarget rows(
       Aggregate aggregate, Aggregate.Target target, PlanNode leaf, CollectionVersion collection) {
+    String name = target.field();
+    if (name != null
+        && target.isOfAggregates()
+        && selects.fields().find(collection, name).isEmpty()) {
+      throw FieldResolver.notFound(name)
+          .with(
+              "Reason",
+              "an aggregate of aggregates works inside a document or group, and needs a selection"
+                  + " of the same list that has the inner aggregate");
+    }
     Expression value =
         target.field() == null ? null : selects.fields().of(collection, target.field());
     boolean isMax = aggregate.function().equals("_max");
