@@ -79,6 +79,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} documents of {{ $labels.collection }} on {{ $labels.instance }} violate a unique index: see defradb client p2p account"
+      - alert: StrayLens
+        expr: defradb_account_warnings{cause="stray_lens"} > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.collection }} on {{ $labels.instance }} has the lens of another type, which can erase its values: the node's log has the remedy"
       - alert: ReplicatorDisconnected
         expr: defradb_replicator_connected == 0
         for: 10m

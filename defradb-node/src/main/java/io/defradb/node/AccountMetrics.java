@@ -1,7 +1,9 @@
 package io.defradb.node;
 
+import io.defradb.db.Database;
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.migrate.StrayLens;
 import io.defradb.error.DefraException;
 import io.defradb.replication.Warning;
 import io.defradb.replication.service.PeerServices;
@@ -15,13 +17,19 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Reports the node's account and warnings. A node without a network has neither. */
-record AccountMetrics(Supplier<@Nullable PeerServices> peers) implements MultiCollector {
+/**
+ * Reports the node's account and warnings. A node without a network has no account, and warns only
+ * of stray lenses.
+ */
+record AccountMetrics(Supplier<@Nullable PeerServices> peers, Supplier<Database> database)
+    implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     var values = new ScrapedValues();
     PeerServices services = peers.get();
     if (services == null) {
+      strayLenses()
+          .forEach((labels, count) -> values.gauge(MetricNames.ACCOUNT_WARNINGS, labels, count));
       return values.snapshots();
     }
     Account account;
@@ -37,6 +45,18 @@ record AccountMetrics(Supplier<@Nullable PeerServices> peers) implements MultiCo
     warnings(services.replication().warnings())
         .forEach((labels, count) -> values.gauge(MetricNames.ACCOUNT_WARNINGS, labels, count));
     return values.snapshots();
+  }
+
+  private Map<Labels, Long> strayLenses() {
+    Map<Labels, Long> counts = new HashMap<>();
+    try {
+      for (StrayLens stray : database.get().read(StrayLens::find)) {
+        counts.merge(labels(StrayLens.CAUSE, stray.collection()), 1L, Long::sum);
+      }
+      return counts;
+    } catch (DefraException unreadable) {
+      return Map.of(); // the other metrics report the failure
+    }
   }
 
   /** Returns the counts by their labels. A state without entries has a series with the value 0. */

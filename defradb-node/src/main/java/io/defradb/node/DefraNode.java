@@ -608,6 +608,7 @@ public final class DefraNode implements AutoCloseable {
             new MetricsPage(
                 stats,
                 () -> databaseServices.store(),
+                () -> databaseServices.database(),
                 () -> databaseServices.lastSeq(),
                 () -> databaseServices.consumers(),
                 () -> databaseServices.retention().summaries(),

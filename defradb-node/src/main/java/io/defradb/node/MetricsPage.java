@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.db.Database;
 import io.defradb.db.feed.FeedConsumer;
 import io.defradb.db.retention.RetentionSummary;
 import io.defradb.error.DefraException;
@@ -52,6 +53,7 @@ final class MetricsPage {
   MetricsPage(
       HttpStats http,
       Supplier<KeyValueStore> store,
+      Supplier<Database> database,
       LongSupplier lastSeq,
       Supplier<List<FeedConsumer>> consumers,
       Supplier<List<RetentionSummary>> retention,
@@ -64,7 +66,7 @@ final class MetricsPage {
     this.registry = register();
     this.consumerLag = MultiGauge.builder(MetricNames.CONSUMER_LAG).register(registry);
     this.peerMetrics = PeerMetrics.register(peers, registry);
-    registry.getPrometheusRegistry().register(new AccountMetrics(peers));
+    registry.getPrometheusRegistry().register(new AccountMetrics(peers, database));
     registry.getPrometheusRegistry().register(new FleetMetrics(fleet));
     registry.getPrometheusRegistry().register(new RetentionMetrics(retention));
   }

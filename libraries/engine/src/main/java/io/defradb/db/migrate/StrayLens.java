@@ -88,11 +88,12 @@ public record StrayLens(String collection, String versionId, String patched) {
         + " '[{\"op\":\"replace\",\"path\":\"/"
         + versionId
         + "/Sources/0/Transform\",\"value\":null}]'. Then run defradb verify, and defradb repair"
-        + " if values differ. To keep the lens, set it again with lens set";
+        + " if values differ; both skip types with a lens. To keep the lens, set it again with lens set";
   }
 
   /** Writes the warning to the log. */
   public void log() {
-    Loggers.get("db").warn("A version of {} has a stray lens: {}", collection, detail());
+    Loggers.get("db")
+        .warn("A version of {} has a stray lens ({}): {}", collection, CAUSE, detail());
   }
 }
