@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * inputs from a printed seed, so that a faster machine finds nothing else. {@code
  * -Dfuzz.seconds=600 -Dfuzz.seed=7} runs longer.
  */
-@Tag("slow")
+@Tag("long")
 @Tag("seeded")
 class FuzzTest {
   private static final boolean IS_LONG = System.getProperty("fuzz.seconds") != null;

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Certificates and keys in all supported formats, and their renewal, over real sockets. */
-@Tag("slow")
+@Tag("long")
 class TlsFilesTest {
   private static final Duration CHECK = Duration.ofMillis(50);
   private static final Duration PATIENCE = Duration.ofMinutes(2);

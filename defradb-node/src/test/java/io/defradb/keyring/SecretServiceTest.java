@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The system keyring works with GNOME Keyring, {@code secret-tool} and the Go node. */
-@Tag("slow")
+@Tag("long")
 class SecretServiceTest {
   private static final byte[] KEY = {1, 2, (byte) 255, 4};
   private static final String ENCODED = "AQL/BA==";

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Creates, verifies and restores backups of running nodes by the command line. */
-@Tag("slow")
+@Tag("long")
 class CompleteBackupTest {
   private static final String ITEMS = "type Item { n: Int @index }";
 

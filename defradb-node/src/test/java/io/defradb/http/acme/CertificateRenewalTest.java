@@ -36,7 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Certificates come from Pebble, at times that a manual clock decides. */
-@Tag("slow")
+@Tag("long")
 class CertificateRenewalTest {
   @TempDir static Path authority;
   @AutoClose private static Pebble pebble;

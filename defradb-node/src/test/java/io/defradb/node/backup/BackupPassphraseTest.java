@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Creates and opens backups with a passphrase that the syntax of the secret file would alter. */
-@Tag("slow")
+@Tag("long")
 class BackupPassphraseTest {
   private static final String VARIABLE = "DEFRA_BACKUP_PASSPHRASE";
   private static final String KEPT = "t7Rq$K9-wz4L";

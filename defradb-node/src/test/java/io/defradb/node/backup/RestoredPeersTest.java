@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores of nodes that have had peers. */
-@Tag("slow")
+@Tag("long")
 class RestoredPeersTest {
   @TempDir Path folder;
 

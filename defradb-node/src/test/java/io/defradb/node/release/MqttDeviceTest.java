@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes in processes of their own, with a real broker. */
-@Tag("slow")
+@Tag("long")
 class MqttDeviceTest {
   private static final String SDL =
       "type Reading { id: String @generated  sensor: String  value: Int }";
@@ -67,7 +67,6 @@ class MqttDeviceTest {
   }
 
   @Test
-  @Tag("long")
   void givenQos2_whenThePowerIsCut_thenEachMessageIsStoredOnce() throws Throwable {
     try (var disk = new LoopDisk(folder)) {
       storeEachOnce(

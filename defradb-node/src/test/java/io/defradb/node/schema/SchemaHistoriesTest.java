@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * Runs random histories of schema changes with data, and compares the node with a model after each
  * step. {@code -Dschema.seeds=200} runs more histories, and {@code -Dschema.seed=17} runs one.
  */
-@Tag("slow")
+@Tag("long")
 class SchemaHistoriesTest {
 
   private static final int STEPS = 40;

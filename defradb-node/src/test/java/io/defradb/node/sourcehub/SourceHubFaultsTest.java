@@ -15,10 +15,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** While the chain fails, no protected value leaves the node, not even for its readers. */
+@Tag("long")
 class SourceHubFaultsTest extends ChainTests {
   private static final String SECRET = "confidential";
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * Damages one random file of a store. {@code -Dcorruption.seeds=200} runs more seeds, from {@code
  * -Dcorruption.from=1}.
  */
-@Tag("slow")
+@Tag("long")
 class StoreCorruptionTest {
   private static final int SECTOR = 512;
 

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections with js-libp2p over TCP, Noise and yamux. */
-@Tag("slow")
+@Tag("long")
 class JsInteropTest {
   private static final String ECHO = "/echo/1.0.0";
   private static final String TOPIC = "songs";

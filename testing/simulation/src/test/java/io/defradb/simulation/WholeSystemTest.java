@@ -106,12 +106,14 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
   void givenASeed_whenRunAgain_thenTheSameHappens() {
     assertThat(Simulation.run(7, Catalog.of(7)).trace())
         .isEqualTo(Simulation.run(7, Catalog.of(7)).trace());
   }
 
   @Test
+  @Tag("long")
   void givenASeedWithALake_whenRunAgain_thenTheSameHappens() {
     Set<Catalog> features =
         Catalog.parse("source,writes,lake,task_kills,offset_changes,more_partitions,truncations");

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Proves that each kind of wrong row is found and repaired, and that no only copy is deleted. */
-@Tag("slow")
+@Tag("long")
 class WrongRowsTest {
   private static final String INVENTED = "bae-11111111-1111-5111-8111-111111111111";
 

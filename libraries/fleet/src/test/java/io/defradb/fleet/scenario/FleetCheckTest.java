@@ -204,6 +204,7 @@ class FleetCheckTest {
   }
 
   @Test
+  @Tag("long")
   void givenAFilteredFlow_whenEitherSideLosesDocuments_thenTheyReturnWithoutACommand() {
     start("both" + BY_SITE, "");
     SimulatedMember north = join("north", "north");
@@ -727,6 +728,7 @@ class FleetCheckTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"up", "up" + BY_SITE, "both" + BY_SITE})
+  @Tag("long")
   void givenEqualDocumentsOfWhichSomeAreEvicted_thenTheBytesDoNotDependOnTheirNumber(String flow) {
     start(flow, "retention: [{collection: Note, evictAfter: 100s, confirmations: 1}]");
     SimulatedMember north = join("north", "north");

@@ -282,6 +282,7 @@ class FleetRevocationsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"connected", "gone", "restarted", "killed at once", "revoked again"})
+  @Tag("long")
   void givenARevokedDeviceAtARestoredHub_whenTheRevocationReturns_thenItsAccessIsReported(
       String then) {
     var lost = new LostRevocation();

@@ -173,6 +173,7 @@ class RestoredAccountTest {
 
   @ParameterizedTest
   @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  @Tag("long")
   void givenAHubsReportedBacklog_whenItStartsAgain_thenOnlyARestoreLosesIt(
       boolean isFirstHub, boolean isRestored) {
     SimulatedMember second = fleet.joinHub("hub-b");

@@ -145,6 +145,7 @@ class RestoredDeviceTest {
   }
 
   @Test
+  @Tag("long")
   void givenExpiredMarkers_whenAHubHasCaughtUpFromTheOtherHub_thenNoDocumentReturns() {
     var fleet =
         new SimulatedFleet(

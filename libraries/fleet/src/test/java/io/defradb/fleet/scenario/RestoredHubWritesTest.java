@@ -214,6 +214,7 @@ class RestoredHubWritesTest {
 
   @ParameterizedTest
   @CsvSource({"both", "up"})
+  @Tag("long")
   void givenAKeyWhoseMarkerHasExpired_whenADeviceCreatesItAgain_thenItWinsWithAWarning(
       String direction) {
     var plant =

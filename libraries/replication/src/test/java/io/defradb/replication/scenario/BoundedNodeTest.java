@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node with a size limit forgets its markers, fingerprints and keys, and loses no write. */
-@Tag("slow")
+@Tag("long")
 class BoundedNodeTest extends RetentionNodes {
   private static final String STOCK = "Stock";
 

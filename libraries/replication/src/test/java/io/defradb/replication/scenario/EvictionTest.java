@@ -344,6 +344,7 @@ class EvictionTest extends RetentionNodes {
   }
 
   @Test
+  @Tag("long")
   void givenMarkersThatNoKeeperReplaces_thenTheStatusNamesThemAndWriteOnceReleasesThem() {
     hub.retention().set(READING, afterKafka(null, 1_000_000, 0));
     for (int second = 0; second < 60; second++) {
@@ -439,6 +440,7 @@ class EvictionTest extends RetentionNodes {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
+  @Tag("long")
   void givenExpiredMarkersAndOneOfTwoKeepersConfirms_whenItFails_thenTheyAreUnverified(
       boolean isRestored) {
     SimulatedNode other = secondKeeper(1);

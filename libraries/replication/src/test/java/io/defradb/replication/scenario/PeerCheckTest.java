@@ -126,6 +126,7 @@ class PeerCheckTest extends RetentionNodes {
   }
 
   @Test
+  @Tag("long")
   void
       givenAFilteredReplicator_whenItsTargetLosesDocumentsWhileConnected_thenTheyReturnInSixHours() {
     SimulatedNode target = node("target", true);

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Replication over links that are slow, break, or lead through a relay with limits. */
-@Tag("slow")
+@Tag("long")
 class PoorLinksTest {
   private static final String SDL = "type Photo { name: String data: String }";
   private static final int KIB = 1024;

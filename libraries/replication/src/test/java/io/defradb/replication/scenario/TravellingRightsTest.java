@@ -483,6 +483,7 @@ class TravellingRightsTest {
 
   @ParameterizedTest
   @Seeds(name = "rights", first = 0, count = 6)
+  @Tag("long")
   void givenPartitionsAndKills_whenOwnersGrantAndRevokeAnywhere_thenAllNodesAgree(long seed) {
     random.setSeed(seed);
     List<RightsNode> line = List.of(device("near"), hub("one"), hub("two"), device("far"));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the sample files for standalone workers, changing only the node's address. */
-@Tag("slow")
+@Tag("long")
 class SamplesSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

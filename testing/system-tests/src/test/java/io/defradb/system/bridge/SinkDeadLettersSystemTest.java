@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records that fail for any reason arrive in the dead letter queue, in the distributed worker. */
-@Tag("slow")
+@Tag("long")
 class SinkDeadLettersSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final int OVERSIZED = 17 * 1024 * 1024;

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records with Connect schemas of every structure and logical type, in the distributed worker. */
-@Tag("slow")
+@Tag("long")
 class SinkRecordsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final Instant MOMENT = Instant.parse("2026-01-02T03:04:05.678Z");

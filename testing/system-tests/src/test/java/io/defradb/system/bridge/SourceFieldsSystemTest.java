@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the source's keys, masks and partial snapshots in a real worker. */
-@Tag("slow")
+@Tag("long")
 class SourceFieldsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static TestCluster testCluster;

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Connectors whose node is replaced by {@code defradb backup restore}. */
-@Tag("slow")
+@Tag("long")
 class ConnectorsAfterRestoreTest {
   @TempDir Path folder;
   private final SimulatedTopic topic = new SimulatedTopic("visits", 1);

@@ -130,6 +130,7 @@ class RangeComparisonTest {
   /** DocIDs share prefixes of any length, so that ranges are very unequal. */
   @ParameterizedTest
   @Seeds(name = "ranges", count = 15)
+  @Tag("long")
   void givenAnyCollections_thenExactlyTheDifferencesAreFound(long seed) {
     var random = new Random(seed);
     var here = new MemoryHeads();
