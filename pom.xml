@@ -66,7 +66,7 @@
     <!-- A second JVM loads all classes again, which pays off only in modules with many tests. -->
     <forkCount>1</forkCount>
     <!-- Test JVMs are short-lived and share two cores: optimized code would not pay off. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages --enable-native-access=ALL-UNNAMED</argLine>
     <!-- The name of a library on the module path. Gradle puts a jar without a name on the class path. -->
     <module.name></module.name>
     <!-- Only the profile release makes Javadoc jars and SBOMs. -->
