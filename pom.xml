@@ -998,7 +998,7 @@
                     <include>kafka/**</include>
                     <include>lib/**</include>
                     <include>mqtt/**</include>
-                    <include>plugin/**</include>
+                    <include>plugin/*${project.artifactId}-*/**</include>
                   </includes>
                 </fileset>
               </filesets>
