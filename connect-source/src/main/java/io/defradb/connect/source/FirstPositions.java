@@ -33,7 +33,7 @@ final class FirstPositions {
   /** The partitions for whose documents Connect has no offset. */
   private final Set<SourcePartition> withoutOffset = new HashSet<>();
 
-  /** Those of them that have had no position since the last plan. */
+  /** The partitions without an offset that have had no position since the last plan. */
   private final Set<SourcePartition> starting = new HashSet<>();
 
   private final Set<SourcePartition> unwritten = new HashSet<>();
