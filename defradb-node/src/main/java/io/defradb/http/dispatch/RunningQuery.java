@@ -149,6 +149,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
     isRunning = true;
     transaction.onRead(this);
     transaction.onWait(this::pause);
+    transaction.onDiscard(slowQueries::noteDiscarded);
     boolean isCompleted = false;
     try {
       work.run();
@@ -157,6 +158,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
     } finally {
       transaction.onRead(null);
       transaction.onWait(null);
+      transaction.onDiscard(null);
       isRunning = false;
       count();
       leaveTurn();

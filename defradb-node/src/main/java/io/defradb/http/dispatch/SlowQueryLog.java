@@ -3,6 +3,7 @@ package io.defradb.http.dispatch;
 import io.defradb.http.RequestSummary;
 import io.defradb.logging.Loggers;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,8 @@ final class SlowQueryLog {
   private @Nullable RequestSummary request;
   private String user = "";
   private @Nullable Supplier<String> shape;
+  private long mostDiscarded;
+  private Supplier<List<String>> missingIndexes = List::of;
 
   /** Creates a log. A threshold of zero turns it off. */
   SlowQueryLog(Duration threshold, HttpStats stats) {
@@ -33,6 +36,14 @@ final class SlowQueryLog {
 
   void describe(Supplier<String> textWithoutValues) {
     this.shape = textWithoutValues;
+  }
+
+  /** Keeps the advice for the step that has discarded the most rows. */
+  void noteDiscarded(long rows, Supplier<List<String>> indexes) {
+    if (rows >= mostDiscarded) {
+      mostDiscarded = rows;
+      missingIndexes = indexes;
+    }
   }
 
   /** Reports work that has ended, if it was slow. */
@@ -53,6 +64,10 @@ final class SlowQueryLog {
     }
     if (shape != null) {
       line = line.addKeyValue("Query", shape.get());
+    }
+    List<String> indexes = missingIndexes.get();
+    if (!indexes.isEmpty()) {
+      line = line.addKeyValue("MissingIndex", String.join(" ", indexes));
     }
     line.log("Slow query");
   }

@@ -72,12 +72,12 @@ public interface DocumentReader {
   List<DocId> referring(CollectionVersion collection, String keyField, DocId target);
 
   /**
-   * Returns a reader of a range, or {@code null} if its order is not available at present.
+   * Returns the access to the ranges of a collection's indexes, key and links.
    *
-   * @param held receives the approximate size in bytes of the entries that the reader collects in
-   *     memory; exceptions from it are passed on
+   * @param held receives the approximate bytes that readers take in memory, or give back as a
+   *     negative number; exceptions from it are passed on
    */
-  @Nullable RangeReader range(ValueRange range, LongConsumer held);
+  CollectionRanges ranges(CollectionVersion collection, LongConsumer held);
 
   /**
    * Returns documents as they were at commit {@code cid}, sorted by DocID: the document of a

@@ -1,6 +1,8 @@
 package io.defradb.db;
 
+import io.defradb.document.Value;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,10 +16,30 @@ public interface RangeReader {
   /** Estimates the number of documents in the range. */
   long size();
 
-  /** Estimates the number of documents in the collection. */
-  long collectionSize();
+  /** Returns the sum of the sizes of some ranges. */
+  static long size(List<RangeReader> ranges) {
+    long sum = 0;
+    for (RangeReader range : ranges) {
+      sum += Math.min(range.size(), UNKNOWN - sum);
+    }
+    return sum;
+  }
 
-  /** Returns the documents sorted by DocID, or {@code null} if a scan is faster. */
+  /** Passes the UUIDs of the documents to a consumer in any order, without reading a document. */
+  void forEachUuid(Consumer<byte[]> consumer);
+
+  /**
+   * Returns the distinct values of the first fields of the range, without reading a document. They
+   * can include values of hidden or changed documents.
+   *
+   * @return {@code null} if there are more than {@code max}, or the index does not have them
+   *     exactly
+   */
+  default @Nullable List<List<Value>> prefixes(int fields, long max) {
+    return null;
+  }
+
+  /** Returns the documents sorted by DocID, or {@code null} if the range has another order. */
   @Nullable DocumentCursor byDocId();
 
   /**
@@ -26,13 +48,46 @@ public interface RangeReader {
    * @param descending the directions of one or more fields that follow those with a required value;
    *     the DocID counts as the last field
    */
-  @Nullable Groups inOrder(List<Boolean> descending);
+  default @Nullable Groups inOrder(List<Boolean> descending) {
+    DocumentCursor documents = descending.get(0) ? null : byDocId();
+    return documents == null ? null : Groups.ofEach(documents);
+  }
 
   /**
    * Iterates over groups of documents. Each group sorts strictly after the one before it, has no
    * order inside, and can be empty.
    */
   interface Groups extends AutoCloseable {
+    /** Returns a group for each document of a cursor. */
+    static Groups ofEach(DocumentCursor cursor) {
+      return new Groups() {
+        private @Nullable StoredDocument member;
+
+        @Override
+        public boolean nextGroup() {
+          member = cursor.next();
+          return member != null;
+        }
+
+        @Override
+        public @Nullable StoredDocument next() {
+          StoredDocument next = member;
+          member = null;
+          return next;
+        }
+
+        @Override
+        public long lookups() {
+          return 0;
+        }
+
+        @Override
+        public void close() {
+          cursor.close();
+        }
+      };
+    }
+
     /** Moves to the next group, after the current one was read fully. Returns false at the end. */
     boolean nextGroup();
 

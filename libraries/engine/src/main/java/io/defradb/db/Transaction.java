@@ -13,6 +13,7 @@ import io.defradb.lens.Lenses;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +52,12 @@ public interface Transaction extends AutoCloseable {
 
   /** Runs the action set by {@link #onWait}. */
   default void waiting() {}
+
+  /** Sets the listener of {@link #noteDiscarded}, or removes it ({@code null}). */
+  default void onDiscard(@Nullable DiscardListener listener) {}
+
+  /** Records that a step of a query has read rows in vain. */
+  default void noteDiscarded(long rows, Supplier<List<String>> missingIndexes) {}
 
   /** Returns the collections that this transaction sees, including its own changes. */
   Catalog catalog();

@@ -1,22 +1,29 @@
 package io.defradb.db;
 
 import io.defradb.document.DateTimes;
+import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.FieldPolicy;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.SchemaFieldKind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A range of a collection's documents in the order of some fields, and then of their DocIDs. All
  * its values must be {@linkplain #isSortable sortable}.
  *
- * @param fields the result of {@link #fieldsOf} for an index; empty for the order of DocIDs alone
+ * @param fields an element of {@link #ordersOf}; empty for the order of DocIDs alone
  * @param equal the required values of the first fields
  * @param next the bounds of the first field without a required value
  * @param docIds the bounds of the DocIDs, which can be any strings
@@ -47,9 +54,83 @@ public record ValueRange(
     equal = List.copyOf(equal);
   }
 
+  /** Returns the active documents that have some values in the first fields of an order. */
+  public static ValueRange of(
+      CollectionVersion collection, List<Integer> fields, List<Value> equal) {
+    return new ValueRange(collection, fields, equal, Bounds.NONE, Bounds.NONE, false);
+  }
+
   /** Returns whether the range is narrower than the collection in the first part of its order. */
   public boolean isRestricted() {
     return fields.isEmpty() ? docIds.isBounded() : !equal.isEmpty() || next.isBounded();
+  }
+
+  /** Returns the DocID of a range that consists of one active document at most, or {@code null}. */
+  public @Nullable DocId onlyDocId() {
+    Bound low = docIds.low();
+    return !isDeletedShown
+            && low != null
+            && low.equals(docIds.high())
+            && low.value() instanceof Value.Text text
+        ? new DocId(text.value())
+        : null;
+  }
+
+  /**
+   * Returns whether the range requires a value for each field of the key, and has no other fields.
+   */
+  public boolean isWholeKey() {
+    return equal.size() == fields.size()
+        && !equal.contains(Value.NULL)
+        && collection
+            .identity()
+            .isKey(fields.stream().map(it -> collection.fields().get(it).name()).toList());
+  }
+
+  /** Returns whether the range consists of the documents that link to one document. */
+  public boolean isOneLink() {
+    return fields.size() == 1
+        && equal.size() == 1
+        && !equal.get(0).isNull()
+        && isLink(collection.fields().get(fields.get(0)));
+  }
+
+  /**
+   * Returns the required values by the names of their fields, with times in their canonical form.
+   */
+  public Map<String, Value> equalByName() {
+    Map<String, Value> values = new HashMap<>();
+    for (int i = 0; i < equal.size(); i++) {
+      CollectionField field = collection.fields().get(fields.get(i));
+      values.put(
+          field.name(),
+          collection.valueKind(field) == FieldKind.DATE_TIME
+                  && equal.get(i) instanceof Value.Text time
+              ? new Value.Text(DateTimes.canonical(time.value()))
+              : equal.get(i));
+    }
+    return values;
+  }
+
+  /** Returns whether the field is the key of a relation, which contains the DocID of the target. */
+  public static boolean isLink(CollectionField field) {
+    return field.relationName() != null && field.name().endsWith("_id");
+  }
+
+  /**
+   * Returns the fields of each order that a collection can have: for its links, indexes and key.
+   */
+  public static List<List<Integer>> ordersOf(CollectionVersion collection) {
+    Set<List<Integer>> orders = new LinkedHashSet<>();
+    for (CollectionField field : collection.fields()) {
+      if (isLink(field) && field.isStored()) {
+        orders.add(fieldsOf(collection, List.of(field.name())));
+      }
+    }
+    collection.indexes().forEach(index -> orders.add(fieldsOf(collection, index)));
+    orders.add(fieldsOf(collection, collection.identity().key()));
+    orders.remove(List.<Integer>of());
+    return List.copyOf(orders);
   }
 
   /**
@@ -57,11 +138,17 @@ public record ValueRange(
    * field.
    */
   public static List<Integer> fieldsOf(CollectionVersion collection, IndexDescription index) {
+    return fieldsOf(
+        collection, index.fields().stream().map(IndexDescription.IndexedField::name).toList());
+  }
+
+  private static List<Integer> fieldsOf(CollectionVersion collection, List<String> names) {
     List<Integer> fields = new ArrayList<>();
-    for (IndexDescription.IndexedField field : index.fields()) {
-      int position = collection.indexOf(field.name());
+    for (String name : names) {
+      int position = collection.indexOf(name);
       if (position < 0
           || fields.size() == FIELDS_MAX
+          || isProtected(collection.fieldPolicies().get(name))
           || !(collection.fields().get(position).kind() instanceof SchemaFieldKind.Scalar scalar)
           || scalar.kind().isArray()
           || scalar.kind() == FieldKind.JSON) {
@@ -70,6 +157,10 @@ public record ValueRange(
       fields.add(position);
     }
     return fields;
+  }
+
+  private static boolean isProtected(@Nullable FieldPolicy policy) {
+    return policy != null && policy.isSecret();
   }
 
   /** Returns whether a value has an exact position among the values of a kind. */

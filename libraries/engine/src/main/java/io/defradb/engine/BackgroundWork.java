@@ -49,6 +49,7 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
     this.reclaimer = new Reclaimer(database, store, feed, orders, reclaiming::requireOpen);
     this.erasures = new Erasures(database, feed, reclaimer, filters, clock);
     this.retention = new Retention(database, store, feed, clock, filters, orders, this);
+    orders.serve(database.orders(), () -> sorting.request(this::sort));
   }
 
   void schedule(StoreMaintenance timer) {

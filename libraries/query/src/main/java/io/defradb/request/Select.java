@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param cid text of the commit to read at, not yet parsed
  * @param writtenOrder the order; null if not given. An empty order sorts nothing, but explanations
  *     show it
+ * @param bucket the periods by which the times in {@code groupBy} are grouped; null for exact times
  */
 public record Select(
     String responseName,
@@ -27,7 +28,8 @@ public record Select(
     @Nullable List<String> groupBy,
     Page page,
     boolean isDeletedShown,
-    List<Selection> selections)
+    List<Selection> selections,
+    @Nullable TimeBucket bucket)
     implements RootField, Selection {
 
   public static final String GROUP = "_group";
@@ -37,6 +39,34 @@ public record Select(
     writtenOrder = writtenOrder == null ? null : List.copyOf(writtenOrder);
     groupBy = groupBy == null ? null : List.copyOf(groupBy);
     selections = List.copyOf(selections);
+  }
+
+  /** Creates a selection without a bucket. */
+  public Select(
+      String responseName,
+      String name,
+      String collection,
+      @Nullable List<String> docIds,
+      @Nullable String cid,
+      @Nullable Filter filter,
+      @Nullable List<Order> writtenOrder,
+      @Nullable List<String> groupBy,
+      Page page,
+      boolean isDeletedShown,
+      List<Selection> selections) {
+    this(
+        responseName,
+        name,
+        collection,
+        docIds,
+        cid,
+        filter,
+        writtenOrder,
+        groupBy,
+        page,
+        isDeletedShown,
+        selections,
+        null);
   }
 
   /** Returns the sort order; empty if none is given. */
@@ -57,7 +87,8 @@ public record Select(
         groupBy,
         page,
         isDeletedShown,
-        selections);
+        selections,
+        bucket);
   }
 
   /** Returns a copy that selects all documents: without DocIDs, filter, order and limit. */
@@ -73,7 +104,8 @@ public record Select(
         groupBy,
         Page.WHOLE,
         isDeletedShown,
-        selections);
+        selections,
+        bucket);
   }
 
   /** Returns a copy that includes or excludes deleted documents. */
@@ -89,22 +121,7 @@ public record Select(
         groupBy,
         page,
         isShown,
-        selections);
-  }
-
-  /** Returns a copy with other grouping keys. */
-  public Select groupedBy(@Nullable List<String> keys) {
-    return new Select(
-        responseName,
-        name,
-        collection,
-        docIds,
-        cid,
-        filter,
-        writtenOrder,
-        keys,
-        page,
-        isDeletedShown,
-        selections);
+        selections,
+        bucket);
   }
 }

@@ -199,11 +199,17 @@ class IntrospectionTest {
     return data;
   }
 
-  /** Removes the comparisons of strings and IDs, times as fields of aggregates, and analyses. */
+  /**
+   * Removes the comparisons of strings and IDs, times as fields of aggregates, buckets, and
+   * analyses.
+   */
   private static void removeAdditions(JsonNode types) {
     Map<String, JsonNode> byName = new HashMap<>();
     types.forEach(type -> byName.put(type.get("name").asText(), type));
     remove(byName.get("ExplainType").get("enumValues"), "analyze");
+    if (byName.containsKey("DateTime__Bucket")) {
+      List.of("DateTime__Bucket", "DateTime__BucketUnit").forEach(it -> remove(types, it));
+    }
     byName.forEach(
         (name, type) -> {
           if (name.matches("(ID|String|NotNullString)(OperatorBlock|FilterArg)")) {
@@ -211,6 +217,9 @@ class IntrospectionTest {
           }
           JsonNode aggregated = byName.get(name + "NumericFieldsArg");
           for (JsonNode field : type.get("fields")) {
+            if (field.get("args").findValuesAsText("name").contains("bucket")) {
+              remove(field.get("args"), "bucket");
+            }
             if (aggregated != null && field.at("/type/name").asText().equals("DateTime")) {
               remove(aggregated.get("enumValues"), field.get("name").asText());
             }

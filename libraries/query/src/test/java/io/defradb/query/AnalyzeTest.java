@@ -63,7 +63,7 @@ class AnalyzeTest {
     JsonNode analysis = analyze(request);
 
     assertThat(tree(request))
-        .isEqualTo("field(scan:2 aggregate(scanJoin:6) filter:4(scanJoin:6) docIdJoin:4)");
+        .isEqualTo("field(scan:2 aggregate(indexJoin:6) filter:4(indexJoin:6) docIdJoin:4)");
     assertThat(analysis.at("/fields/0/inputs").findValuesAsText("loops"))
         .containsExactly("2", "2", "2", "2", "4");
     assertThat(analysis.get("bytes").intValue())

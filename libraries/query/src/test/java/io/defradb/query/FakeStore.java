@@ -7,15 +7,14 @@ import io.defradb.crdt.CrdtType;
 import io.defradb.dag.Block;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.Catalog;
+import io.defradb.db.CollectionRanges;
 import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.LocalState;
-import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
-import io.defradb.db.ValueRange;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
@@ -294,8 +293,8 @@ public final class FakeStore
   }
 
   @Override
-  public @Nullable RangeReader range(ValueRange range, LongConsumer held) {
-    return null;
+  public CollectionRanges ranges(CollectionVersion collection, LongConsumer held) {
+    return new NoRanges();
   }
 
   @Override

@@ -93,7 +93,8 @@ class IndexOrderTest {
   @Test
   void givenAFilterThatFewPass_whenSorted_thenAScanTakesOver() {
     assertThat(
-            node.check("{Reading(filter: {n: {_in: [999, 5]}}, order: {at: DESC}, limit: 5) {n}}"))
+            node.check(
+                "{Reading(filter: {_not: {n: {_nin: [999, 5]}}}, order: {at: DESC}, limit: 5) {n}}"))
         .isBetween(DOCUMENTS + 10L, DOCUMENTS + 100L);
   }
 

@@ -2,12 +2,11 @@ package io.defradb.db.fetch;
 
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
+import io.defradb.db.CollectionRanges;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
-import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
-import io.defradb.db.ValueRange;
 import io.defradb.db.catalog.TransactionCatalog;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.index.DocumentIndexes;
@@ -16,7 +15,6 @@ import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.RecordView;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.migrate.Migrations;
-import io.defradb.db.order.DocIdRangeReader;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
@@ -33,6 +31,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +124,7 @@ public final class StoreReader implements DocumentReader {
     return documents(collection, overlay.cursor(ColumnFamilies.STATE, range), isDeletedShown);
   }
 
-  private DocumentCursor documents(
-      CollectionVersion collection, Cursor entries, boolean isDeletedShown) {
+  DocumentCursor documents(CollectionVersion collection, Cursor entries, boolean isDeletedShown) {
     return new DocumentCursor() {
       @Override
       public @Nullable StoredDocument next() {
@@ -239,7 +237,10 @@ public final class StoreReader implements DocumentReader {
     if (migrations.areFor(collection)) {
       return new EqualityFilterCursor(scan(collection, null, false), collection, index, values);
     }
-    Cursor entries = indexEntries(collection, index, values);
+    return indexed(collection, indexEntries(collection, index, values));
+  }
+
+  DocumentCursor indexed(CollectionVersion collection, Cursor entries) {
     return new DocumentCursor() {
       @Override
       public @Nullable StoredDocument next() {
@@ -262,12 +263,9 @@ public final class StoreReader implements DocumentReader {
 
   private Cursor indexEntries(
       CollectionVersion collection, IndexDescription index, List<Value> values) {
-    return indexes.find(
-        range -> overlay.cursor(ColumnFamilies.INDEX, range),
-        catalog.shortId(collection.collectionId()),
-        collection,
-        index,
-        values);
+    return overlay.cursor(
+        ColumnFamilies.INDEX,
+        indexes.equal(catalog.shortId(collection.collectionId()), collection, index, values));
   }
 
   @Override
@@ -287,10 +285,15 @@ public final class StoreReader implements DocumentReader {
     if (migrations.areFor(collection)) {
       return scan(collection, null, false);
     }
+    return byDocIds(collection, docIdsOf(collection, key).iterator());
+  }
+
+  /** Returns the DocIDs of the documents that can have a key. */
+  SortedSet<DocId> docIdsOf(CollectionVersion collection, Map<String, Value> key) {
     DocId base = DeclaredKey.docId(collection, key);
     var docIds = new TreeSet<>(aliasIds(collection, base));
     docIds.add(base);
-    return byDocIds(collection, docIds.iterator(), false);
+    return docIds;
   }
 
   @Override
@@ -318,29 +321,20 @@ public final class StoreReader implements DocumentReader {
   }
 
   @Override
-  public @Nullable RangeReader range(ValueRange range, LongConsumer held) {
-    CollectionVersion collection = range.collection();
-    if (range.fields().isEmpty()) {
-      return new DocIdRangeReader(
-          overlay,
-          catalog.shortId(collection.collectionId()),
-          range.docIds(),
-          entries -> documents(collection, entries, range.isDeletedShown()));
-    }
-    return range.isDeletedShown() || migrations.areFor(collection)
-        ? null
-        : indexes
-            .orders()
-            .reader(overlay, catalog, range, held, docId -> get(collection, docId, false));
+  public CollectionRanges ranges(CollectionVersion collection, LongConsumer held) {
+    return new StoreRanges(this, overlay, catalog, indexes, collection, held);
   }
 
-  private DocumentCursor byDocIds(
-      CollectionVersion collection, Iterator<DocId> docIds, boolean isDeletedShown) {
+  boolean isMigrated(CollectionVersion collection) {
+    return migrations.areFor(collection);
+  }
+
+  DocumentCursor byDocIds(CollectionVersion collection, Iterator<DocId> docIds) {
     return new DocumentCursor() {
       @Override
       public @Nullable StoredDocument next() {
         while (docIds.hasNext()) {
-          Optional<StoredDocument> document = get(collection, docIds.next(), isDeletedShown);
+          Optional<StoredDocument> document = get(collection, docIds.next(), false);
           if (document.isPresent()) {
             return document.get();
           }

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -269,19 +268,15 @@ public final class DocumentIndexes {
     }
   }
 
-  /** Finds entries whose first fields equal {@code values}; one document can have several. */
-  public Cursor find(
-      Function<KeyRange, Cursor> open,
-      int collection,
-      CollectionVersion version,
-      IndexDescription index,
-      List<Value> values) {
+  /** Returns the entries whose first fields equal {@code values}; one document can have several. */
+  public KeyRange equal(
+      int collection, CollectionVersion version, IndexDescription index, List<Value> values) {
     List<Bytes> components = new ArrayList<>();
     for (int i = 0; i < values.size(); i++) {
       components.add(
           IndexedValues.searched(kind(version, index.fields().get(i).name()), values.get(i)));
     }
-    return open.apply(keys.equal(collection, index.id(), components));
+    return keys.equal(collection, index.id(), components);
   }
 
   /** Returns the sorted entries of the indexes, which serve ranges and sorts. */

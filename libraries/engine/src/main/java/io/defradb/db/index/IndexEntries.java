@@ -55,7 +55,7 @@ public final class IndexEntries {
         .forEach(
             (number, field) -> {
               if (!field.value().equals(ValueCbor.NULL)
-                  && versions.stream().anyMatch(it -> isRelation(it, number))) {
+                  && versions.stream().anyMatch(it -> SystemIndexes.isRelation(it, number))) {
                 add.accept(SystemIndexes.relationIndex(number), List.of(field.value()));
               }
             });
@@ -76,11 +76,6 @@ public final class IndexEntries {
         && (id == SystemIndexes.DELETED
             || id == KeyIndex.ID
             || collection.indexes().stream().anyMatch(index -> index.id() == id)
-            || (number >= 0 && versions.stream().allMatch(version -> isRelation(version, number))));
-  }
-
-  private static boolean isRelation(CollectionVersion version, int number) {
-    int place = version.indexOfNumber(number);
-    return place >= 0 && SystemIndexes.isRelationKey(version.fields().get(place));
+            || (number >= 0 && SystemIndexes.isComplete(versions, number)));
   }
 }

@@ -1,9 +1,12 @@
 package io.defradb.db.index;
 
+import io.defradb.db.ValueRange;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
+import io.defradb.document.FieldKind;
+import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionField;
@@ -11,6 +14,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -36,14 +40,30 @@ public final class SystemIndexes {
     this.keys = keys;
   }
 
-  /** Returns whether the field is the key of a relation, which contains the DocID of the target. */
-  public static boolean isRelationKey(CollectionField field) {
-    return field.relationName() != null && field.name().endsWith("_id");
-  }
-
   /** Returns the ID of the index on the relation key with this field number. */
   static int relationIndex(int fieldNumber) {
     return RELATIONS + fieldNumber;
+  }
+
+  /**
+   * Returns whether the index of a link has all documents: a write with another version skips it.
+   */
+  public static boolean isComplete(Collection<CollectionVersion> versions, int fieldNumber) {
+    return versions.stream().allMatch(version -> isRelation(version, fieldNumber));
+  }
+
+  static boolean isRelation(CollectionVersion version, int fieldNumber) {
+    int place = version.indexOfNumber(fieldNumber);
+    return place >= 0 && ValueRange.isLink(version.fields().get(place));
+  }
+
+  /** Returns the prefix of the entries of all documents whose link has this value. */
+  public byte[] linkPrefix(int collection, int fieldNumber, Value target) {
+    return keys.equal(
+            collection,
+            relationIndex(fieldNumber),
+            List.of(IndexedValues.searched(FieldKind.ID, target)))
+        .from();
   }
 
   /**
@@ -62,7 +82,7 @@ public final class SystemIndexes {
       @Nullable Map<String, Bytes> after) {
     List<CollectionField> fields = version.fields();
     for (int place = 0; place < fields.size(); place++) {
-      if (isRelationKey(fields.get(place))) {
+      if (ValueRange.isLink(fields.get(place))) {
         String name = fields.get(place).name();
         Bytes old = before == null ? ValueCbor.NULL : before.getOrDefault(name, ValueCbor.NULL);
         Bytes now = after == null ? ValueCbor.NULL : after.getOrDefault(name, ValueCbor.NULL);

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the entries of an order, so that they compare as unsigned bytes like their values.
@@ -102,6 +103,28 @@ final class Entries {
         }
         yield at + 1;
       }
+    };
+  }
+
+  /** Decodes a component. Returns {@code null} if different values can have this component. */
+  static @Nullable Value value(FieldKind kind, byte[] entry, int start) {
+    if (entry[start] == 0) {
+      return Value.NULL;
+    }
+    int end = end(kind, entry, start);
+    return switch (kind) {
+      case BOOLEAN -> Value.Bool.of(entry[end - 1] != 0);
+      case INT -> new Value.Int(ByteBuffer.wrap(entry).getLong(start + 1) ^ Long.MIN_VALUE);
+      case ID, STRING -> {
+        byte[] utf8 = Arrays.copyOfRange(entry, start + 1, end - 1);
+        for (int i = 0; i < utf8.length; i++) {
+          utf8[i]--;
+        }
+        yield isTruncated(entry, start, end)
+            ? null
+            : new Value.Text(new String(utf8, StandardCharsets.UTF_8));
+      }
+      default -> null;
     };
   }
 

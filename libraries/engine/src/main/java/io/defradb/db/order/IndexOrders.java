@@ -1,24 +1,23 @@
 package io.defradb.db.order;
 
 import io.defradb.db.Catalog;
-import io.defradb.db.RangeReader;
-import io.defradb.db.StoredDocument;
-import io.defradb.db.ValueRange;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.overlay.Overlay;
-import io.defradb.document.DocId;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.storage.Snapshot;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,44 +30,84 @@ public final class IndexOrders {
 
   private final OrderLimits limits;
   private final Map<String, Tail> tails = new LinkedHashMap<>(16, 0.75f, true);
+  private final OrderRequests requests = new OrderRequests();
+
+  /** No snapshot with a later log entry has a document that was removed without a log entry. */
+  private volatile long removalSeq = -1;
 
   public IndexOrders(OrderLimits limits) {
     this.limits = limits;
   }
 
+  public OrderLimits limits() {
+    return limits;
+  }
+
+  OrderRequests requests() {
+    return requests;
+  }
+
   /**
-   * Returns a reader, or {@code null} if the order is missing or too far behind the documents.
+   * Runs the commit of a removal of documents. Calls must not overlap.
+   *
+   * @param lastSeq returns the newest entry of the log
+   */
+  public void duringRemoval(Runnable commit, LongSupplier lastSeq) {
+    removalSeq = Long.MAX_VALUE;
+    try {
+      commit.run();
+    } finally {
+      removalSeq = lastSeq.getAsLong();
+    }
+  }
+
+  /**
+   * Opens an order, and requests it if it is missing or far behind the documents.
    *
    * @param held receives the bytes of entries that are collected in memory
-   * @param documents looks up an active document that the caller may read
    */
-  public @Nullable RangeReader reader(
+  public Optional<OpenOrder> open(
       Overlay overlay,
       Catalog catalog,
-      ValueRange range,
-      LongConsumer held,
-      Function<DocId, Optional<StoredDocument>> documents) {
-    var definition = new OrderDefinition(catalog, range.collection(), range.fields());
-    Manifest manifest =
-        Manifest.decode(
-            overlay.snapshot().get(ColumnFamilies.LOCAL, OrderKeys.manifest(definition.id())));
-    if (manifest == null || overlay.spilled() != null) {
-      return null;
+      CollectionVersion collection,
+      List<Integer> fields,
+      LongConsumer held) {
+    var definition = new OrderDefinition(catalog, collection, fields);
+    Snapshot pages = overlay.snapshot();
+    Manifest manifest = manifest(pages, definition);
+    if (overlay.spilled() != null
+        || (manifest == null && !limits.isSorted(pages, definition.collection()))) {
+      return Optional.empty();
+    }
+    long now = new LogReader(pages).newestSeq();
+    Tail tail =
+        manifest == null ? null : committed(overlay, catalog, definition, manifest, now, held);
+    if (manifest == null || tail == null) {
+      // Later runs also serve this snapshot, with its own values of the documents that changed
+      // since.
+      pages = requests.request(definition.id(), overlay);
+      manifest = pages == null ? null : manifest(pages, definition);
+      if (pages == null || manifest == null || manifest.seq() < now || removalSeq >= now) {
+        return Optional.empty();
+      }
+      tail = extended(Tail.empty(now), new LogReader(pages), overlay, catalog, definition, held);
+    }
+    tail = tail == null ? null : withOwnWrites(tail, overlay, definition, held);
+    if (tail == null
+        || tail.hasUnsortable()
+        || manifest.runs().stream().anyMatch(Run::hasUnsortable)) {
+      return Optional.empty();
     }
     List<SortedEntries> lists = new ArrayList<>();
     for (Run run : manifest.runs()) {
-      if (run.hasUnsortable()) {
-        return null;
-      }
-      lists.add(new RunReader(overlay.snapshot(), run, overlay::check));
-    }
-    Tail committed = committed(overlay, catalog, definition, manifest, held);
-    Tail tail = committed == null ? null : withOwnWrites(committed, overlay, definition, held);
-    if (tail == null || tail.hasUnsortable()) {
-      return null;
+      lists.add(new RunReader(pages, run, overlay::check));
     }
     lists.add(tail);
-    return new IndexRangeReader(definition, lists, range, documents, limits.passSize(), held);
+    return Optional.of(new OpenOrder(definition, lists));
+  }
+
+  private static @Nullable Manifest manifest(Snapshot snapshot, OrderDefinition definition) {
+    return Manifest.decode(snapshot.get(ColumnFamilies.LOCAL, OrderKeys.manifest(definition.id())));
   }
 
   private @Nullable Tail committed(
@@ -76,33 +115,52 @@ public final class IndexOrders {
       Catalog catalog,
       OrderDefinition definition,
       Manifest manifest,
+      long now,
       LongConsumer held) {
-    var log = new LogReader(overlay.snapshot());
-    long now = log.newestSeq();
     Tail known = cached(definition.id(), manifest.seq(), now);
     if (known.seq() == now) {
       return known;
     }
-    if (known.seq() > now || now - known.seq() > Math.max(manifest.size(), limits.lagMin())) {
+    if (known.seq() > now || now - known.seq() > limits.tailLag(manifest.size())) {
       return null;
     }
+    Tail tail =
+        extended(known, new LogReader(overlay.snapshot()), overlay, catalog, definition, held);
+    if (tail != null) {
+      cache(definition.id(), tail);
+    }
+    return tail;
+  }
+
+  /**
+   * Adds the snapshot's entries of the documents that a log names later; {@code null} if they are
+   * too many.
+   */
+  private @Nullable Tail extended(
+      Tail known,
+      LogReader log,
+      Overlay overlay,
+      Catalog catalog,
+      OrderDefinition definition,
+      LongConsumer held) {
     var builder = new Tail.Builder(known, held);
-    try (LogReader.Entries entries = log.after(known.seq())) {
+    long seq = known.seq();
+    byte[] previous = Entries.EMPTY;
+    try (LogReader.Entries entries = log.after(seq)) {
       for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
         overlay.check();
+        seq = entry.seq();
         byte[] key = definition.changedKey(entry, catalog);
-        byte[] current =
-            key == null
-                ? null
-                : definition.entry(key, overlay.snapshot().get(ColumnFamilies.STATE, key));
-        if (builder.add(current) > limits.bufferBytes()) {
-          return null;
+        if (key != null && !Arrays.equals(key, previous)) {
+          previous = key;
+          if (builder.add(definition.entry(key, overlay.snapshot().get(ColumnFamilies.STATE, key)))
+              > limits.bufferBytes()) {
+            return null;
+          }
         }
       }
     }
-    Tail tail = builder.build(now);
-    cache(definition.id(), tail);
-    return tail;
+    return builder.build(seq);
   }
 
   private @Nullable Tail withOwnWrites(

@@ -6,11 +6,13 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.ValueRange;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,36 +20,26 @@ import org.jspecify.annotations.Nullable;
  * document only if the document still has its values.
  */
 final class IndexRangeReader implements RangeReader {
-  /** A scan reads this many documents in the time of one look-up. */
-  private static final int LOOKUP_COST = 4;
-
-  /** A pass reads this many entries in the time in which a scan reads one document. */
-  private static final int DOCUMENT_COST = 8;
 
   private final OrderDefinition definition;
   private final List<SortedEntries> lists;
   private final ValueRange range;
   private final Function<DocId, Optional<StoredDocument>> documents;
-  private final int passSize;
-  private final LongConsumer held;
+
   private final byte[] from;
   private final byte[] to;
   private long size;
-  private long collectionSize;
 
   IndexRangeReader(
       OrderDefinition definition,
       List<SortedEntries> lists,
       ValueRange range,
-      Function<DocId, Optional<StoredDocument>> documents,
-      int passSize,
-      LongConsumer held) {
+      Function<DocId, Optional<StoredDocument>> documents) {
     this.definition = definition;
     this.lists = lists;
     this.range = range;
     this.documents = documents;
-    this.passSize = passSize;
-    this.held = held;
+
     byte[] prefix = Entries.EMPTY;
     for (int i = 0; i < range.equal().size(); i++) {
       prefix = Entries.concat(prefix, Entries.component(definition.kind(i), range.equal().get(i)));
@@ -61,7 +53,6 @@ final class IndexRangeReader implements RangeReader {
     }
     for (SortedEntries list : lists) {
       size += Math.max(0, list.rank(to) - list.rank(from));
-      collectionSize += list.size();
     }
   }
 
@@ -86,43 +77,49 @@ final class IndexRangeReader implements RangeReader {
   }
 
   @Override
-  public long collectionSize() {
-    return collectionSize;
+  public void forEachUuid(Consumer<byte[]> consumer) {
+    byte[] low = DocIdBounds.from(Entries.EMPTY, range.docIds());
+    byte[] high = DocIdBounds.to(Entries.EMPTY, range.docIds());
+    MergedEntries entries = ascending(from);
+    for (byte[] entry = entries.next(); entry != null; entry = entries.next()) {
+      byte[] uuid = Entries.uuid(entry);
+      if (Arrays.compareUnsigned(low, uuid) <= 0 && Arrays.compareUnsigned(uuid, high) < 0) {
+        consumer.accept(uuid);
+      }
+    }
+  }
+
+  @Override
+  public @Nullable List<List<Value>> prefixes(int fields, long max) {
+    List<List<Value>> prefixes = new ArrayList<>();
+    byte[] entry = ascending(from).next();
+    while (entry != null) {
+      List<Value> values = new ArrayList<>(range.equal());
+      for (int i = values.size(); i < fields; i++) {
+        Value value = Entries.value(definition.kind(i), entry, definition.length(entry, i));
+        if (value == null || prefixes.size() >= max) {
+          return null;
+        }
+        values.add(value);
+      }
+      prefixes.add(values.subList(0, fields));
+      entry =
+          ascending(Entries.after(Arrays.copyOf(entry, definition.length(entry, fields)))).next();
+    }
+    return prefixes;
   }
 
   @Override
   public @Nullable DocumentCursor byDocId() {
-    long morePasses = isSortedByDocId() ? 0 : size / passSize;
-    boolean isPage = isSortedByDocId() && range.docIds().isBounded();
-    if (!isPage && size * (LOOKUP_COST + morePasses / DOCUMENT_COST) > collectionSize) {
+    if (!isSortedByDocId()) {
       return null;
     }
-    if (!isSortedByDocId()) {
-      held.accept(Math.min(size, passSize) * SortedUuids.ELEMENT_BYTES);
-      return cursor(new SortedUuids(this::ascending, range.docIds(), passSize)::next);
-    }
-    MergedEntries entries = ascending();
-    return cursor(
-        () -> {
-          byte[] entry = entries.next();
-          return entry == null ? null : Entries.uuid(entry);
-        });
-  }
-
-  private MergedEntries ascending() {
-    return new MergedEntries(lists, from, to, false);
-  }
-
-  private interface Uuids {
-    byte @Nullable [] next();
-  }
-
-  private DocumentCursor cursor(Uuids uuids) {
+    MergedEntries entries = ascending(from);
     return new DocumentCursor() {
       @Override
       public @Nullable StoredDocument next() {
-        for (byte[] uuid = uuids.next(); uuid != null; uuid = uuids.next()) {
-          StoredDocument document = find(uuid);
+        for (byte[] entry = entries.next(); entry != null; entry = entries.next()) {
+          StoredDocument document = find(Entries.uuid(entry));
           if (document != null) {
             return document;
           }
@@ -133,6 +130,10 @@ final class IndexRangeReader implements RangeReader {
       @Override
       public void close() {}
     };
+  }
+
+  private MergedEntries ascending(byte[] start) {
+    return new MergedEntries(lists, start, to, false);
   }
 
   private @Nullable StoredDocument find(byte[] uuid) {

@@ -13,12 +13,12 @@ import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.schema.IndexDescription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,19 +51,23 @@ final class OrderDefinition {
     this.id = text.toString();
   }
 
-  /** Returns the orders of all indexes of the active collections, by ID. */
-  static Map<String, OrderDefinition> all(Catalog catalog) {
-    Map<String, OrderDefinition> all = new TreeMap<>();
+  /**
+   * Returns by ID the orders of all declared indexes, and those of keys and links that are in use.
+   */
+  static Map<String, OrderDefinition> wanted(Catalog catalog, Predicate<String> isUsed) {
+    Map<String, OrderDefinition> wanted = new TreeMap<>();
     for (CollectionVersion version : catalog.active()) {
-      for (IndexDescription index : version.indexes()) {
-        List<Integer> positions = ValueRange.fieldsOf(version, index);
-        if (!positions.isEmpty()) {
-          var definition = new OrderDefinition(catalog, version, positions);
-          all.put(definition.id, definition);
+      for (List<Integer> positions :
+          version.isView() ? List.<List<Integer>>of() : ValueRange.ordersOf(version)) {
+        var definition = new OrderDefinition(catalog, version, positions);
+        if (isUsed.test(definition.id)
+            || version.indexes().stream()
+                .anyMatch(index -> ValueRange.fieldsOf(version, index).equals(positions))) {
+          wanted.put(definition.id, definition);
         }
       }
     }
-    return all;
+    return wanted;
   }
 
   String id() {

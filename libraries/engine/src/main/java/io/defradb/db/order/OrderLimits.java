@@ -1,5 +1,9 @@
 package io.defradb.db.order;
 
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.keys.DocumentKey;
+import io.defradb.storage.Snapshot;
+
 /**
  * The sizes that bound the work and the memory of index orders.
  *
@@ -17,5 +21,19 @@ public record OrderLimits(int documentsMin, int lagMin, int bufferBytes, int pas
    */
   long rebuildLag() {
     return 1024L * lagMin;
+  }
+
+  /**
+   * Returns the number of log entries that a query reads itself, instead of requesting an update.
+   */
+  long tailLag(long orderSize) {
+    return Math.max(lagMin, Math.min(orderSize, 256L * lagMin));
+  }
+
+  /** Returns whether a collection is large enough to get orders. */
+  boolean isSorted(Snapshot snapshot, int collection) {
+    return KeyCounts.estimate(
+            snapshot, ColumnFamilies.STATE, DocumentKey.range(collection), documentsMin)
+        >= documentsMin;
   }
 }

@@ -33,6 +33,7 @@ public final class OrderMaintainer {
   private final KeyValueStore store;
   private final OrderLimits limits;
   private final Runnable check;
+  private OrderRequests requests = new OrderRequests();
   private @Nullable RunStore runs;
   private long generation;
   private long seq;
@@ -58,21 +59,36 @@ public final class OrderMaintainer {
     this.check = check;
   }
 
+  /**
+   * Accepts the requests of queries. Only a request creates the order of a key or link.
+   *
+   * @param wake has {@link #update} called soon
+   */
+  public synchronized void serve(IndexOrders orders, Runnable wake) {
+    requests = orders.requests();
+    requests.connect(store, wake);
+  }
+
   /** Updates the orders if enough has changed. Call it periodically, also after it has failed. */
   public synchronized void update() {
+    requests.serve(this::update);
+  }
+
+  private void update(Set<String> requested) {
     try (Transaction transaction = database.begin(true);
         Snapshot snapshot = store.snapshot()) {
       Catalog catalog = transaction.catalog();
       long now = new LogReader(snapshot).newestSeq();
       if (runs == null
           || isRebuilding
+          || !requested.isEmpty()
           || !uncounted.isEmpty()
           || catalog.generation() != generation
           || now - seq >= limits.lagMin()
           || (now != seq && ++delayedCalls >= DELAY_CALLS)) {
         RunStore open = runs == null ? new RunStore(store) : runs;
         runs = null; // a failure leaves pages that the next instance deletes
-        update(open, catalog, snapshot, now);
+        update(open, requested, catalog, snapshot, now);
         runs = open;
         generation = catalog.generation();
         seq = now;
@@ -81,8 +97,10 @@ public final class OrderMaintainer {
     }
   }
 
-  private void update(RunStore open, Catalog catalog, Snapshot snapshot, long now) {
-    Map<String, OrderDefinition> wanted = OrderDefinition.all(catalog);
+  private void update(
+      RunStore open, Set<String> requested, Catalog catalog, Snapshot snapshot, long now) {
+    Map<String, OrderDefinition> wanted =
+        OrderDefinition.wanted(catalog, id -> requested.contains(id) || open.manifest(id) != null);
     open.retain(wanted.keySet());
     countRemoved(open, wanted.values(), snapshot);
     Map<Long, List<OrderUpdate>> bySeq = new TreeMap<>();
@@ -91,8 +109,7 @@ public final class OrderMaintainer {
       Manifest manifest = open.manifest(definition.id());
       if (manifest == null) {
         removed.remove(definition.collection());
-        if (count(snapshot, definition.collection(), limits.documentsMin())
-            == limits.documentsMin()) {
+        if (limits.isSorted(snapshot, definition.collection())) {
           missing.add(definition);
         }
       } else if (manifest.seq() > now

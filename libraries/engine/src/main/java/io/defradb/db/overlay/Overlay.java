@@ -44,6 +44,7 @@ public final class Overlay implements AutoCloseable {
   private final List<Runnable> undo = new ArrayList<>();
   private final Map<ColumnFamily, Read> lastReads = new HashMap<>();
   private final List<EmptyRange> emptyRanges = new ArrayList<>();
+  private final List<Snapshot> adopted = new ArrayList<>();
   private @Nullable SpilledWrites spilled;
   private Runnable onFull = () -> {};
   private @Nullable Runnable check;
@@ -330,6 +331,12 @@ public final class Overlay implements AutoCloseable {
     return snapshot;
   }
 
+  /** Closes a further snapshot together with this overlay, and returns that snapshot. */
+  public Snapshot adopt(Snapshot other) {
+    adopted.add(other);
+    return other;
+  }
+
   public boolean hasWrites() {
     for (TreeMap<byte[], Change> own : writes.values()) {
       if (!own.isEmpty()) {
@@ -449,6 +456,7 @@ public final class Overlay implements AutoCloseable {
       }
     } finally {
       snapshot.close();
+      adopted.forEach(Snapshot::close);
     }
   }
 }

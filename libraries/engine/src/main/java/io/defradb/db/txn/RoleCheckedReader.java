@@ -1,11 +1,10 @@
 package io.defradb.db.txn;
 
 import io.defradb.acp.CollectionRights;
+import io.defradb.db.CollectionRanges;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
-import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
-import io.defradb.db.ValueRange;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.multiformats.Cid;
@@ -84,9 +83,9 @@ record RoleCheckedReader(DocumentReader reader, CollectionRights rights) impleme
   }
 
   @Override
-  public @Nullable RangeReader range(ValueRange range, LongConsumer held) {
-    rights.requireRead(range.collection().name());
-    return reader.range(range, held);
+  public CollectionRanges ranges(CollectionVersion collection, LongConsumer held) {
+    rights.requireRead(collection.name());
+    return reader.ranges(collection, held);
   }
 
   @Override

@@ -22,6 +22,7 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.CommitDecoder;
+import io.defradb.db.order.IndexOrders;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.db.retention.removal.Removal;
 import io.defradb.db.write.StoreWriter.WriteSettings;
@@ -111,6 +112,11 @@ public final class StoreDatabase implements Database {
     return blockIndex;
   }
 
+  /** Returns the sorted entries of the indexes. */
+  public IndexOrders orders() {
+    return settings().indexes().orders();
+  }
+
   /** Returns the collections that accept no more data. */
   public SizeLimits sizeLimits() {
     return sizeLimits;
@@ -128,7 +134,7 @@ public final class StoreDatabase implements Database {
               Removal removal = transaction.beginRemoval();
               T result = work.apply(removal);
               removal.finish();
-              transaction.commit();
+              orders().duringRemoval(transaction::commit, this::lastSeq);
               if (!removal.log().seqs().isEmpty()) {
                 blockCache = new BlockCache();
               }

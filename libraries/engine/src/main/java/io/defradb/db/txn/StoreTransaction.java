@@ -11,6 +11,7 @@ import io.defradb.acp.field.FieldAccess;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.Catalog;
 import io.defradb.db.CommitReader;
+import io.defradb.db.DiscardListener;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.ExternalAccess;
@@ -58,6 +59,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +82,7 @@ final class StoreTransaction implements Transaction {
   private final DocumentAccess access;
   private final ExternalAccess.@Nullable Session session;
   private final ApplyContext target;
+  private @Nullable DiscardListener discardListener;
   private @Nullable RightsStore rights;
   private @Nullable TransactionReads reads;
   private @Nullable Removal removal;
@@ -189,6 +192,18 @@ final class StoreTransaction implements Transaction {
   @Override
   public void waiting() {
     overlay.waiting();
+  }
+
+  @Override
+  public void onDiscard(@Nullable DiscardListener listener) {
+    discardListener = listener;
+  }
+
+  @Override
+  public void noteDiscarded(long rows, Supplier<List<String>> missingIndexes) {
+    if (discardListener != null) {
+      discardListener.discarded(rows, missingIndexes);
+    }
   }
 
   @Override

@@ -1,8 +1,8 @@
 package io.defradb.db.write;
 
 import io.defradb.db.Catalog;
+import io.defradb.db.ValueRange;
 import io.defradb.db.apply.ApplyContext;
-import io.defradb.db.index.SystemIndexes;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.document.FieldKind;
@@ -47,7 +47,7 @@ final class RelationRules {
   static boolean isOneToOneKey(
       Catalog catalog, CollectionVersion collection, CollectionField field) {
     String name = field.name();
-    return SystemIndexes.isRelationKey(field)
+    return ValueRange.isLink(field)
         && collection
             .field(name.substring(0, name.length() - "_id".length()))
             .filter(relation -> RelationSides.isOneToOne(collection, relation, catalog::activeById))

@@ -10,9 +10,9 @@ import io.defradb.db.Database;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.ValueRange;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.CatalogStore;
-import io.defradb.db.index.SystemIndexes;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
@@ -274,7 +274,7 @@ public final class StoreAudit {
         .isEqualTo(live.size());
     int shortId = transaction.catalog().shortId(version.collectionId());
     for (int place = 0; place < version.fields().size(); place++) {
-      if (SystemIndexes.isRelationKey(version.fields().get(place))) {
+      if (ValueRange.isLink(version.fields().get(place))) {
         Set<DocId> expected = new HashSet<>();
         for (StoredDocument document : live) {
           if (document.value(place) != Value.NULL) {

@@ -22,7 +22,7 @@ public final class RequestShape {
   private static final Set<String> DOCUMENTS = Set.of("input", "create", "update");
 
   /** The arguments whose unquoted words are names. In JSON, such a word is a string. */
-  private static final Set<String> NAMES = Set.of("order", "groupBy", "field");
+  private static final Set<String> NAMES = Set.of("order", "groupBy", "bucket", "field");
 
   private RequestShape() {}
 

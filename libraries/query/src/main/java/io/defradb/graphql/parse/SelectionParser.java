@@ -12,11 +12,13 @@ import io.defradb.request.CommitSelect;
 import io.defradb.request.Page;
 import io.defradb.request.Select;
 import io.defradb.request.Selection;
+import io.defradb.request.TimeBucket;
 import io.defradb.request.TypeName;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +70,23 @@ final class SelectionParser {
         arguments.texts("groupBy"),
         arguments.page(),
         arguments.isTrue("showDeleted"),
-        asked);
+        asked,
+        bucket(arguments));
+  }
+
+  private static @Nullable TimeBucket bucket(Arguments arguments) {
+    InputValue given = arguments.get("bucket");
+    if (given == null) {
+      return null;
+    }
+    if (arguments.get("groupBy") == null) {
+      throw TimeBucket.withoutTime();
+    }
+    var members = new Arguments(given.members());
+    return TimeBucket.of(
+        TimeBucket.Unit.valueOf(Objects.requireNonNull(members.text("unit"))),
+        Objects.requireNonNullElse(members.number("size"), 1L),
+        Objects.requireNonNullElse(members.text("timeZone"), "Z"));
   }
 
   /** Parses the selections of each document. */

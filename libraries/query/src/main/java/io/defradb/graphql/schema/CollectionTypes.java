@@ -88,7 +88,7 @@ final class CollectionTypes {
       fields.add(field("_deleted", TypeDescriptions.DELETED, named("Boolean")));
       fields.add(field("_version", TypeDescriptions.VERSION, list("Commit")));
     }
-    fields.add(field("_group", TypeDescriptions.GROUP, list(name), documents(name, false)));
+    fields.add(field("_group", TypeDescriptions.GROUP, list(name), documents(collection, false)));
     for (String function : FUNCTIONS) {
       TypeRef type = named(function.equals("_count") ? "Int" : "Float");
       fields.add(field(function, words(function), type, aggregateArguments(function)));
@@ -123,13 +123,14 @@ final class CollectionTypes {
     }
     if (member instanceof Member.Many many) {
       String target = many.target().name();
-      return field(member.name(), "", list(target), documents(target, false));
+      return field(member.name(), "", list(target), documents(many.target(), false));
     }
     return field(member.name(), "", typeOf(((Member.Scalar) member).kind()));
   }
 
   /** Returns the arguments of a list of documents; a top-level list has two more. */
-  static TypeDef.Input[] documents(String type, boolean isTop) {
+  static TypeDef.Input[] documents(CollectionVersion collection, boolean isTop) {
+    String type = collection.name();
     var inputs = new ArrayList<TypeDef.Input>();
     inputs.add(input("docID", TypeDescriptions.DOC_IDS, listOfRequired("String")));
     inputs.add(input("filter", TypeDescriptions.FILTER, named(type + "FilterArg")));
@@ -137,6 +138,9 @@ final class CollectionTypes {
     inputs.add(input("groupBy", TypeDescriptions.GROUP_BY, listOfRequired(type + "Field")));
     inputs.add(input("limit", TypeDescriptions.LIMIT, named("Int")));
     inputs.add(input("offset", TypeDescriptions.OFFSET, named("Int")));
+    if (BucketTypes.applyTo(collection)) {
+      inputs.add(BucketTypes.argument());
+    }
     if (isTop) {
       inputs.add(input("cid", TypeDescriptions.CID, named("String")));
       inputs.add(input("showDeleted", TypeDescriptions.SHOW_DELETED, named("Boolean")));

@@ -30,7 +30,7 @@ final class RootTypes {
     var numeric = new ArrayList<TypeDef.Input>();
     for (CollectionVersion collection : collections) {
       String name = collection.name();
-      fields.add(documents(name));
+      fields.add(documents(collection));
       counted.add(input(name, "", named(name + "__CountSelector")));
       numeric.add(input(name, "", named(name + "__NumericSelector")));
     }
@@ -58,7 +58,7 @@ final class RootTypes {
     var fields = new ArrayList<TypeDef.Field>();
     fields.add(filler());
     for (CollectionVersion collection : collections) {
-      fields.add(documents(collection.name()));
+      fields.add(documents(collection));
     }
     return object(SUBSCRIPTION, fields);
   }
@@ -72,8 +72,9 @@ final class RootTypes {
     return field(CollectionTypes.FILLER, "", named("Boolean"));
   }
 
-  private static TypeDef.Field documents(String name) {
-    return field(name, "", list(name), CollectionTypes.documents(name, true));
+  private static TypeDef.Field documents(CollectionVersion collection) {
+    String name = collection.name();
+    return field(name, "", list(name), CollectionTypes.documents(collection, true));
   }
 
   private static TypeDef.Field aggregate(

@@ -44,6 +44,9 @@ public final class TypeSystem {
       byId.put(collection.collectionId(), collection);
     }
     own(!active.isEmpty()).forEach(this::add);
+    if (active.stream().anyMatch(BucketTypes::applyTo)) {
+      BucketTypes.types().forEach(this::add);
+    }
     if (hasDecimals(active)) {
       OperatorTypes.decimals().forEach(this::add);
     }

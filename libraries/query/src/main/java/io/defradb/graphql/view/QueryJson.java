@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.graphql.syntax.Document;
 import io.defradb.graphql.syntax.FieldCollector;
 import io.defradb.graphql.syntax.Literal;
@@ -56,6 +58,11 @@ final class QueryJson {
   }
 
   private void select(Node.Field field, List<Node> children, ObjectNode node) {
+    if (!value(field.argument("bucket")).isNull()) { // peers and earlier releases would ignore it
+      throw new DefraException(
+          ErrorCode.INVALID_REQUEST,
+          "the query of a view cannot have a bucket: use it in the query that reads the view");
+    }
     ArrayNode fields = node.putArray("Fields");
     fieldCollector.spread(children).forEach(child -> fields.add(node(child)));
     node.set("Limit", value(field.argument("limit")));

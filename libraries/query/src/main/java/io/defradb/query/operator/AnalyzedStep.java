@@ -1,8 +1,10 @@
 package io.defradb.query.operator;
 
 import io.defradb.document.JsonWriter;
+import io.defradb.query.plan.PlanNode;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,7 +19,9 @@ final class AnalyzedStep {
   private final List<CollectionVersion> collections = new ArrayList<>();
   private final List<AnalyzedStep> inputs = new ArrayList<>();
   private final Map<Object, AnalyzedStep> inputsByKey = new IdentityHashMap<>();
+  private final Map<String, AnalyzedStep> inputsByShape = new HashMap<>();
   private boolean isOpaque;
+  private boolean isPlanning;
   private long loops;
   private long fallbacks;
   private String fallbackReason = "";
@@ -54,6 +58,15 @@ final class AnalyzedStep {
     return this;
   }
 
+  /**
+   * Notes that the step plans its inputs anew for each run, so that they are recognized by their
+   * shape.
+   */
+  AnalyzedStep planning() {
+    isPlanning = true;
+    return this;
+  }
+
   boolean isOpaque() {
     return isOpaque;
   }
@@ -63,11 +76,17 @@ final class AnalyzedStep {
   }
 
   @Nullable AnalyzedStep input(Object key) {
-    return inputsByKey.get(key);
+    return isPlanning && key instanceof PlanNode node
+        ? inputsByShape.get(AnalyzedSteps.shape(node))
+        : inputsByKey.get(key);
   }
 
   void addInput(Object key, AnalyzedStep input) {
-    inputsByKey.put(key, input);
+    if (isPlanning && key instanceof PlanNode node) {
+      inputsByShape.put(AnalyzedSteps.shape(node), input.planning());
+    } else {
+      inputsByKey.put(key, input);
+    }
     inputs.add(input);
   }
 
@@ -90,7 +109,9 @@ final class AnalyzedStep {
 
   private void write(boolean hasTimes, JsonWriter out) {
     if (fallbacks == loops && inputs.size() == 1) { // only the input has really run
-      inputs.get(0).with("indexSkipped", fallbackReason).write(hasTimes, out);
+      AnalyzedStep input = inputs.get(0);
+      (fallbackReason.isEmpty() ? input : input.with("indexSkipped", fallbackReason))
+          .write(hasTimes, out);
       return;
     }
     out.beginObject().name("operator").string(operator);

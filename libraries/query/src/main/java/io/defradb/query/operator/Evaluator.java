@@ -1,5 +1,6 @@
 package io.defradb.query.operator;
 
+import io.defradb.document.DateTimes;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.query.aggregate.Accumulator;
@@ -12,6 +13,7 @@ import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
@@ -37,9 +39,24 @@ final class Evaluator {
       case POSITION_IN -> position((Expression.PositionIn) expression, row);
       case FIRST_ELEMENT -> firstElement((Expression.FirstElement) expression, row);
       case JSON_LEAF -> leaf((Expression.JsonLeaf) expression, row);
+      case INDEX_POSITION -> indexPosition((Expression.IndexPosition) expression, row);
+      case TIME_BUCKET -> bucketStart((Expression.BucketStart) expression, row);
       case AGGREGATE -> aggregate((Expression.Aggregated) expression, row);
       case SIMILARITY -> similarity((Expression.DotProduct) expression, row);
     };
+  }
+
+  private Value indexPosition(Expression.IndexPosition expression, Row row) {
+    return new Value.Text(
+        executionContext
+            .ranges(expression.collection())
+            .position(expression.index(), Objects.requireNonNull(row.document())));
+  }
+
+  private static Value bucketStart(Expression.BucketStart expression, Row row) {
+    return row.value(expression.time().index()) instanceof Value.Text time
+        ? new Value.Int(expression.bucket().start(DateTimes.instant(time.value())).getEpochSecond())
+        : Value.NULL;
   }
 
   private Value relatedId(Expression.RelatedId expression, Row row) {
@@ -167,7 +184,7 @@ final class Evaluator {
     return accumulator.result();
   }
 
-  private void add(AggregateTarget target, Row row, Accumulator accumulator) {
+  void add(AggregateTarget target, Row row, Accumulator accumulator) {
     switch (target.kind()) {
       case ROWS -> addRows((AggregateTarget.Rows) target, row, accumulator);
       case COLLECTION -> addCollection((AggregateTarget.WholeCollection) target, accumulator);

@@ -3,10 +3,10 @@ package io.defradb.query.operator;
 import io.defradb.acp.CollectionRights;
 import io.defradb.acp.Principal;
 import io.defradb.dag.SignatureBlock;
+import io.defradb.db.CollectionRanges;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.DocIdList;
 import io.defradb.db.DocumentReader;
-import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.ValueRange;
@@ -22,7 +22,9 @@ import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.RowCondition;
 import io.defradb.query.plan.SelectPlan;
 import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +42,9 @@ public final class ExecutionContext {
   private final QueryLimits limits;
   private final RelatedDocuments related;
   private final CommitSource commits;
+  private final DiscardedRows discarded;
+  private final Map<String, CollectionRanges> ranges = new HashMap<>();
+  private final ReadCosts costs = new ReadCosts(this);
   private final SemiJoins semiJoins = new SemiJoins(this);
   private final SelectedRelatedConditions selectedRelatedConditions =
       new SelectedRelatedConditions(this);
@@ -78,7 +83,8 @@ public final class ExecutionContext {
     this.documents = transaction.documents(principal);
     this.budget = budget;
     this.limits = limits;
-    this.related = new RelatedDocuments(transaction, documents, budget, isDeletedShown);
+    this.related = new RelatedDocuments(this, isDeletedShown);
+    this.discarded = new DiscardedRows(transaction);
     this.commits =
         new CommitSource(
             transaction.commits(),
@@ -90,7 +96,7 @@ public final class ExecutionContext {
   /** Records the operators that run from now on, unless {@code recorder} is null. */
   public ExecutionContext analyzedBy(@Nullable Analysis recorder) {
     this.analysis = recorder;
-    related.analyzeBy(recorder);
+
     return this;
   }
 
@@ -213,8 +219,17 @@ public final class ExecutionContext {
     return documents;
   }
 
-  @Nullable RangeReader range(ValueRange range) {
-    return documents.range(range, budget::take);
+  CollectionRanges ranges(CollectionVersion collection) {
+    return ranges.computeIfAbsent(
+        collection.versionId(), any -> documents.ranges(collection, budget::take));
+  }
+
+  ReadCosts costs() {
+    return costs;
+  }
+
+  DiscardedRows discarded() {
+    return discarded;
   }
 
   /** Notes for an analysis that the current operator reads a range. */

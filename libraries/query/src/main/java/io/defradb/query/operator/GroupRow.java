@@ -1,11 +1,13 @@
 package io.defradb.query.operator;
 
 import io.defradb.db.StoredDocument;
+import io.defradb.document.DateTimes;
 import io.defradb.document.FieldKind;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
+import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.Relation;
-import java.util.ArrayList;
+import io.defradb.request.TimeBucket;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,16 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A query result row that represents one {@code groupBy} group: the input rows with equal keys. Its
- * fields are those of its last member, as in the Go node.
+ * fields are those of its last member, as in the Go node. A time with a bucket is the start of that
+ * bucket.
  */
 final class GroupRow extends Row {
   private static final long OVERHEAD_BYTES = 256;
 
   private Row last;
-  private final List<Row> members = new ArrayList<>();
+  private final List<Expression> keys;
   private final Map<Integer, List<Row>> assigned = new HashMap<>(0);
 
-  GroupRow(Row first) {
+  GroupRow(Row first, List<Expression> keys) {
+    this.keys = keys;
     this.last = first;
   }
 
@@ -31,14 +35,9 @@ final class GroupRow extends Row {
     last = row;
   }
 
-  void add(Row member) {
-    last = member;
-    members.add(member);
-  }
-
-  /** Assigns a row to the group, for the selection of members with that slot. */
-  void assign(int slot, Row row) {
-    assigned.computeIfAbsent(slot, it -> new ArrayList<>()).add(row);
+  /** Sets the rows of the selection of members with that slot. */
+  void assign(int slot, List<Row> rows) {
+    assigned.put(slot, rows);
   }
 
   @Override
@@ -47,8 +46,8 @@ final class GroupRow extends Row {
   }
 
   @Override
-  List<Row> members() {
-    return members;
+  Row member() {
+    return last.member();
   }
 
   @Override
@@ -73,11 +72,28 @@ final class GroupRow extends Row {
 
   @Override
   Value value(int index) {
-    return last.value(index);
+    Value value = last.value(index);
+    TimeBucket bucket = bucket(index);
+    return bucket != null && value instanceof Value.Text time
+        ? new Value.Text(bucket.format(bucket.start(DateTimes.instant(time.value()))))
+        : value;
+  }
+
+  private @Nullable TimeBucket bucket(int index) {
+    for (Expression key : keys) {
+      if (key instanceof Expression.BucketStart start && start.time().index() == index) {
+        return start.bucket();
+      }
+    }
+    return null;
   }
 
   @Override
   void writeValue(int index, FieldKind kind, JsonWriter out) {
-    last.writeValue(index, kind, out);
+    if (bucket(index) == null) {
+      last.writeValue(index, kind, out);
+    } else {
+      out.value(value(index));
+    }
   }
 }

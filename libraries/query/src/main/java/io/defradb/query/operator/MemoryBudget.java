@@ -13,6 +13,8 @@ public final class MemoryBudget {
   /** Approximate size of a key in a hash table or of a DocID in a list. */
   public static final long KEY_BYTES = 128;
 
+  private static final long DOCUMENT_BYTES = 1024;
+
   private final long bytesMax;
   private final @Nullable HeapShare request;
   private final boolean isKept;
@@ -52,6 +54,16 @@ public final class MemoryBudget {
           bytesMax);
     }
     count(bytes);
+  }
+
+  /** Returns about how many further documents a sort could hold. */
+  long documentsLeft() {
+    return (bytesMax - taken) / DOCUMENT_BYTES;
+  }
+
+  /** Returns whether so little is in use that an operator may cache rows. */
+  boolean hasRoom() {
+    return taken < bytesMax / 8;
   }
 
   void giveBack(long bytes) {

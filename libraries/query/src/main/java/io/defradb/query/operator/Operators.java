@@ -1,23 +1,18 @@
 package io.defradb.query.operator;
 
 import io.defradb.db.DocumentCursor;
-import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
-import io.defradb.db.ValueRange;
 import io.defradb.multiformats.Cid;
 import io.defradb.query.plan.PlanNode;
-import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 
 /**
  * A factory that turns the nodes of a query plan into executable pull-based operators, such as
  * scans, filters and sorts.
  */
 final class Operators {
-  private static final int SMALL_LOOKUP = 64;
 
   private final ExecutionContext executionContext;
 
@@ -62,19 +57,30 @@ final class Operators {
             executionContext.documents().byKey(lookup.collection(), lookup.key()));
       }
       case INDEX_RANGE -> range((PlanNode.IndexRange) node, above);
-      case ORDERED_RANGE -> ordered((PlanNode.OrderedRange) node, above);
+      case ORDERED_RANGE ->
+          OrderedRangeOperator.open((PlanNode.OrderedRange) node, executionContext);
       case AS_OF -> asOf((PlanNode.AsOf) node);
       case VIEW -> new ViewOperator(executionContext, (PlanNode.View) node);
       case KEPT_VIEW -> executionContext.open((PlanNode.MaterializedView) node);
       case RELATED -> executionContext.related().open(((PlanNode.Related) node).relation(), above);
-      case GROUP_MEMBERS -> rows(above.members().iterator());
+      case RELATED_RANGE -> {
+        var list = (PlanNode.RelatedRange) node;
+        yield chosen(executionContext.related().choose(list, above), list.fallback(), above);
+      }
+      case SEMI_JOIN -> {
+        var join = (PlanNode.SemiJoin) node;
+        yield chosen(executionContext.semiJoins().choose(join), join.fallback(), above);
+      }
+      case GROUP_HEADS -> new GroupHeadsOperator((PlanNode.GroupHeads) node, executionContext);
+      case GROUP_MEMBERS ->
+          above instanceof AllMembers members ? members.open() : rows(Collections.emptyIterator());
       case DEALT -> rows(above.assigned(((PlanNode.GroupSelectionRows) node).slot()).iterator());
       case COMMIT_SCAN -> rows(executionContext.scanCommits((PlanNode.CommitScan) node));
       case DOCUMENT_COMMITS -> rows(executionContext.commits().ofDocument(above));
       case FILTER -> filter((PlanNode.Filter) node, above);
       case SORT -> sort((PlanNode.Sort) node, above);
       case LIMIT -> limit((PlanNode.Limit) node, above);
-      case GROUP -> group((PlanNode.Group) node, above);
+      case GROUP -> new GroupOperator((PlanNode.Group) node, above, executionContext);
     };
   }
 
@@ -87,43 +93,34 @@ final class Operators {
         executionContext.documents().scan(node.collection(), null, node.isDeletedShown()));
   }
 
-  private Operator ordered(PlanNode.OrderedRange node, Row above) {
-    return node.sort().source() instanceof PlanNode.Filter filter && isSmallLookup(filter.source())
-        ? fallBack(node.sort(), above, SkippedRange.FEW_DOCUMENTS)
-        : OrderedRangeOperator.open(node, executionContext);
-  }
-
-  /** Returns whether an equality finds so few documents that opening a range would cost more. */
-  private boolean isSmallLookup(PlanNode leaf) {
-    PlanNode plain = leaf instanceof PlanNode.IndexRange range ? range.fallback() : leaf;
-    return plain instanceof PlanNode.IndexLookup lookup
-        && lookup.values().size() == 1
-        && executionContext
-            .documents()
-            .hasAtMost(lookup.collection(), lookup.index(), lookup.values(), SMALL_LOOKUP);
-  }
-
   private Operator range(PlanNode.IndexRange node, Row above) {
-    if (isSmallLookup(node)) {
+    if (executionContext.costs().isSmallLookup(node)) {
       return fallBack(node.fallback(), above, SkippedRange.FEW_DOCUMENTS);
     }
-    List<Map.Entry<ValueRange, RangeReader>> readers = new ArrayList<>();
-    for (ValueRange range : node.ranges()) {
-      RangeReader reader = executionContext.range(range);
-      if (reader != null) {
-        readers.add(Map.entry(range, reader));
+    List<ReadCosts.Found> options =
+        executionContext.costs().options(node.collection(), node.ranges());
+    for (ReadCosts.Found option : options) {
+      boolean isPage = option.ranges().size() == 1 && option.ranges().get(0).docIds().isBounded();
+      DocumentCursor documents = isPage ? option.readers().get(0).byDocId() : null;
+      if (documents == null) {
+        documents = executionContext.ranges(node.collection()).union(option.readers());
       }
-    }
-    readers.sort(Comparator.comparingLong(it -> it.getValue().size()));
-    for (Map.Entry<ValueRange, RangeReader> reader : readers) {
-      DocumentCursor documents = reader.getValue().byDocId();
       if (documents != null) {
-        executionContext.noteRange(reader.getKey());
+        option.ranges().stream().findFirst().ifPresent(executionContext::noteRange);
         return new DocumentOperator(documents);
       }
     }
     return fallBack(
-        node.fallback(), above, readers.isEmpty() ? SkippedRange.NOT_SORTED : SkippedRange.SLOWER);
+        node.fallback(), above, options.isEmpty() ? SkippedRange.NOT_SORTED : SkippedRange.SLOWER);
+  }
+
+  @SuppressWarnings("ReferenceEquality") // a plan is chosen, not compared
+  private Operator chosen(PlanNode plan, PlanNode fallback, Row above) {
+    Analysis analysis = executionContext.analysis();
+    if (analysis != null && plan == fallback) {
+      analysis.noteFallback("");
+    }
+    return open(plan, above);
   }
 
   private Operator asOf(PlanNode.AsOf node) {
@@ -140,8 +137,7 @@ final class Operators {
   }
 
   private Operator filter(PlanNode.Filter node, Row above) {
-    return new FilterOperator(
-        open(node.source(), above), node.condition(), executionContext.conditions());
+    return new FilterOperator(open(node.source(), above), node, executionContext);
   }
 
   private Operator sort(PlanNode.Sort node, Row above) {
@@ -150,9 +146,5 @@ final class Operators {
 
   private Operator limit(PlanNode.Limit node, Row above) {
     return new LimitOperator(open(node.source(), above), node.offset(), node.limit());
-  }
-
-  private Operator group(PlanNode.Group node, Row above) {
-    return new GroupOperator(open(node.source(), above), node, executionContext);
   }
 }

@@ -1,11 +1,15 @@
 package io.defradb.query.operator;
 
+import io.defradb.db.CollectionRanges;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
+import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.ValueRange;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
+import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.Relation;
 import io.defradb.schema.IndexDescription;
 import java.util.ArrayList;
@@ -24,9 +28,10 @@ import org.jspecify.annotations.Nullable;
  * lookup, scan or hash join.
  *
  * <p>If the row stores the key, this is a point read; the last {@value #REMEMBERED_BYTES_MAX} bytes
- * read are cached. If the related documents store the key, it is an index lookup. Without an index
- * it is a scan for the first row, repeated at most {@value #SCANS_MAX} times. From the second row
- * on it is a hash join over the whole related collection, limited by the request's memory.
+ * read are cached. If the related documents store the key, it is an index lookup. If no index can
+ * serve, as with deleted documents or a lens, it is a scan for the first row, repeated at most
+ * {@value #SCANS_MAX} times. From the second row on it is a hash join over the whole related
+ * collection, limited by the request's memory.
  */
 final class RelatedDocuments {
   private static final long REMEMBERED_BYTES_MAX = 8L << 20;
@@ -37,36 +42,34 @@ final class RelatedDocuments {
    */
   private static final int SCANS_MAX = 16;
 
+  private final ExecutionContext executionContext;
   private final Transaction transaction;
   private final DocumentReader documents;
   private final MemoryBudget budget;
   private final boolean isDeletedShown;
   private final Map<Relation, Remembered> remembered = new IdentityHashMap<>();
   private final Map<Relation, HashedSide> hashed = new IdentityHashMap<>();
-  private @Nullable Analysis analysis;
 
-  RelatedDocuments(
-      Transaction transaction,
-      DocumentReader documents,
-      MemoryBudget budget,
-      boolean isDeletedShown) {
+  RelatedDocuments(ExecutionContext executionContext, boolean isDeletedShown) {
+    this.executionContext = executionContext;
     this.isDeletedShown = isDeletedShown;
-    this.transaction = transaction;
-    this.documents = documents;
-    this.budget = budget;
-  }
-
-  void analyzeBy(@Nullable Analysis recorder) {
-    this.analysis = recorder;
+    this.transaction = executionContext.transaction();
+    this.documents = executionContext.documents();
+    this.budget = executionContext.budget();
   }
 
   /** Opens the documents related to {@code row}, by DocID. The caller closes the operator. */
   Operator open(Relation relation, Row row) {
+    Analysis analysis = executionContext.analysis();
     return analysis == null
         ? join(relation, row)
         : analysis.open(
             relation,
-            () -> AnalyzedSteps.of(relation, keyIndex(relation)),
+            () ->
+                AnalyzedSteps.of(
+                    relation,
+                    !isDeletedShown
+                        && (analysis.canHideDocuments(relation.target()) || isLookup(relation))),
             () -> join(relation, row));
   }
 
@@ -84,6 +87,11 @@ final class RelatedDocuments {
     if (index != null) {
       return new DocumentOperator(documents.byIndex(relation.target(), index, List.of(key)));
     }
+    RangeReader linking = linking(relation, key);
+    DocumentCursor candidates = linking == null ? null : linking.byDocId();
+    if (candidates != null) {
+      return new DocumentOperator(new KeyedCursor(candidates, relation.keyIndex(), key));
+    }
     HashedSide side = hashed.computeIfAbsent(relation, it -> new HashedSide(key.value()));
     if (side.isScanned(key.value())) {
       return new DocumentOperator(
@@ -95,7 +103,35 @@ final class RelatedDocuments {
 
   /** Returns whether related documents are found without a scan. */
   boolean isLookup(Relation relation) {
-    return relation.isPrimary() || keyIndex(relation) != null;
+    return relation.isPrimary()
+        || relation.isEmbedded()
+        || keyIndex(relation) != null
+        || linking(relation, new Value.Text("")) != null;
+  }
+
+  /**
+   * Returns the range of the documents that link to a DocID, or {@code null} if no index has it.
+   */
+  private @Nullable RangeReader linking(Relation relation, Value docId) {
+    return isDeletedShown
+        ? null
+        : executionContext
+            .ranges(relation.target())
+            .open(ValueRange.of(relation.target(), List.of(relation.keyIndex()), List.of(docId)));
+  }
+
+  /** Returns the plan of a list for one row. A short list is read whole. */
+  PlanNode choose(PlanNode.RelatedRange list, Row row) {
+    var docId = new Value.Text(row.docId().text());
+    RangeReader whole = linking(list.relation(), docId);
+    if (whole == null || whole.size() <= CollectionRanges.FEW) {
+      return list.fallback();
+    }
+    PlanNode plan = list.planner().apply(docId);
+    return plan instanceof PlanNode.Sort
+            && executionContext.costs().of(plan) > budget.documentsLeft()
+        ? list.fallback()
+        : plan;
   }
 
   /** Returns the index on the key, if it can be used: it has no deleted documents. */

@@ -8,7 +8,7 @@ import io.defradb.document.Value;
  * An empty placeholder row that query execution passes as the parent row of top-level selections,
  * which have no enclosing document.
  */
-final class RootRow extends Row {
+class RootRow extends Row {
 
   @Override
   Value value(int index) {

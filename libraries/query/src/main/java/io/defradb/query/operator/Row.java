@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class Row {
   private Value @Nullable [] slots;
+  private int holders;
+  private long countedBytes;
 
   /**
    * Returns a field.
@@ -31,9 +33,25 @@ abstract class Row {
   /** Returns the approximate number of bytes that the row holds. */
   abstract long heldBytes();
 
-  /** Returns the members of a group; empty for other rows. */
-  List<Row> members() {
-    return List.of();
+  /**
+   * Notes that an operator keeps the row, and returns the bytes to count. A shared row counts once.
+   */
+  final long hold() {
+    if (holders++ > 0) {
+      return Long.BYTES;
+    }
+    countedBytes = heldBytes();
+    return countedBytes;
+  }
+
+  /** Undoes {@link #hold}, and returns the bytes to give back. */
+  final long release() {
+    return --holders > 0 ? Long.BYTES : countedBytes;
+  }
+
+  /** Returns the last member of a group, or else this row. */
+  Row member() {
+    return this;
   }
 
   /**

@@ -1,28 +1,71 @@
 package io.defradb.query.operator;
 
+import io.defradb.db.CollectionRanges;
 import io.defradb.document.Value;
+import io.defradb.query.plan.Expression;
+import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.Relation;
 import io.defradb.query.plan.RowCondition;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Evaluates query filters on related documents as semi-joins: checks whether a row has at least one
- * related document that matches. The first rows look up their related documents. After {@value
- * #LOOKUPS_MAX} lookups, or at once if a lookup would be a scan, all matching documents are read in
- * one pass and only their keys are stored.
+ * Evaluates filters on related documents. If the matching related documents are cheaper to find
+ * than the rows, the query starts from them. Otherwise rows look up their related documents, until
+ * that has cost as much as reading all matching documents once, of which only the join keys are
+ * then stored.
  */
 final class SemiJoins {
-  private static final int LOOKUPS_MAX = 1000;
+  /** The number of related documents that are looked up before any cost is estimated. */
+  private static final int LOOKUPS_MIN = 1000;
+
+  /** A scan reads this many documents in the time of one look-up. */
+  private static final int LOOKUP_COST = 8;
+
+  /** The number of join keys up to which a query can start from the related documents. */
+  private static final int KEYS_MAX = 32_768;
 
   private final ExecutionContext executionContext;
   private final Map<RowCondition.HasRelated, Progress> progress = new IdentityHashMap<>();
 
+  private static final class Progress {
+    private long lookups;
+    private long lookupsMax = LOOKUPS_MIN;
+    private boolean isTried;
+    private @Nullable Set<Value> keys;
+  }
+
   SemiJoins(ExecutionContext executionContext) {
     this.executionContext = executionContext;
+  }
+
+  /** Returns the plan that starts from the related documents, or the fallback. */
+  PlanNode choose(PlanNode.SemiJoin join) {
+    long own = executionContext.costs().of(join.fallback());
+    Map<RowCondition, List<Value>> found = new IdentityHashMap<>();
+    for (RowCondition.HasRelated condition :
+        own > CollectionRanges.FEW ? join.conditions() : List.<RowCondition.HasRelated>of()) {
+      Progress state = progress.computeIfAbsent(condition, it -> new Progress());
+      if (!state.isTried && state.keys == null) {
+        state.isTried = true;
+        // With k keys, the fallback finds its rows among about rowsWanted * own / k documents.
+        long max =
+            Math.min(
+                (long) Math.sqrt((double) join.rowsWanted() * own),
+                Math.min(KEYS_MAX, executionContext.budget().documentsLeft()));
+        state.keys =
+            executionContext.costs().of(condition.matching()) <= own ? keys(condition, max) : null;
+      }
+      if (state.keys != null) {
+        found.put(condition, List.copyOf(state.keys));
+      }
+    }
+    return found.isEmpty() ? join.fallback() : join.planner().apply(found);
   }
 
   boolean has(RowCondition.HasRelated condition, Row row) {
@@ -31,57 +74,57 @@ final class SemiJoins {
       Row related = executionContext.related().first(relation, row);
       return related == null || executionContext.conditions().isMet(condition.condition(), related);
     }
-    if (relation.isEmbedded()) {
-      return isAnyMatching(condition, row);
-    }
     Progress state = progress.computeIfAbsent(condition, it -> new Progress());
-    if (executionContext.related().isLookup(relation) && state.lookups < LOOKUPS_MAX) {
-      state.lookups++;
-      return isAnyMatching(condition, row);
-    }
-    if (state.keys == null) {
-      state.keys = keys(condition);
-    }
-    if (relation.isPrimary()) {
-      return row.value(relation.keyIndex()) instanceof Value.Text key
-          && state.keys.contains(key.value());
-    }
-    return state.keys.contains(row.docId().text());
-  }
-
-  private boolean isAnyMatching(RowCondition.HasRelated condition, Row row) {
-    try (Operator related = executionContext.related().open(condition.relation(), row)) {
-      for (Row it = related.next(); it != null; it = related.next()) {
-        if (executionContext.conditions().isMet(condition.condition(), it)) {
-          return true;
+    if (state.keys == null && executionContext.related().isLookup(relation)) {
+      try (Operator related = executionContext.related().open(relation, row)) {
+        while (relation.isEmbedded() || mayLookUp(condition, state)) {
+          Row it = related.next();
+          if (it == null || executionContext.conditions().isMet(condition.condition(), it)) {
+            return it != null;
+          }
         }
       }
-      return false;
     }
+    if (state.keys == null) {
+      state.keys = Objects.requireNonNull(keys(condition, Long.MAX_VALUE));
+    }
+    return state.keys.contains(
+        relation.isPrimary() ? row.value(relation.keyIndex()) : new Value.Text(row.docId().text()));
   }
 
-  /** Returns the keys of all matching documents: their DocIDs, or the DocIDs that they refer to. */
-  private Set<String> keys(RowCondition.HasRelated condition) {
+  private boolean mayLookUp(RowCondition.HasRelated condition, Progress state) {
+    Analysis analysis = executionContext.analysis();
+    // An estimate counts hidden documents, which an analysis must not reveal.
+    if (++state.lookups == LOOKUPS_MIN
+        && (analysis == null || !analysis.canHideDocuments(condition.relation().target()))) {
+      long matching = executionContext.costs().of(condition.matching());
+      boolean isTooLarge =
+          condition.relation().isPrimary() && matching > executionContext.budget().documentsLeft();
+      state.lookupsMax = isTooLarge ? Long.MAX_VALUE : matching / LOOKUP_COST;
+    }
+    return state.lookups <= state.lookupsMax;
+  }
+
+  /**
+   * Returns the DocIDs of the matching documents, or their links; {@code null} for more than {@code
+   * max}.
+   */
+  private @Nullable Set<Value> keys(RowCondition.HasRelated condition, long max) {
     Relation relation = condition.relation();
-    var keys = new HashSet<String>();
+    var keys = new HashSet<Value>();
     try (Operator matching =
         executionContext.operators().open(condition.matching(), new RootRow())) {
       for (Row it = matching.next(); it != null; it = matching.next()) {
-        String key = relation.isPrimary() ? it.docId().text() : text(it.value(relation.keyIndex()));
-        if (key != null && keys.add(key)) {
+        Value key = it.value(relation.isPrimary() ? Expression.Field.DOC_ID : relation.keyIndex());
+        if (key instanceof Value.Text && keys.add(key)) {
           executionContext.budget().take(MemoryBudget.KEY_BYTES);
+        }
+        if (keys.size() > max) {
+          executionContext.budget().giveBack(keys.size() * MemoryBudget.KEY_BYTES);
+          return null;
         }
       }
     }
     return keys;
-  }
-
-  private static @Nullable String text(Value value) {
-    return value instanceof Value.Text text ? text.value() : null;
-  }
-
-  private static final class Progress {
-    private int lookups;
-    private @Nullable Set<String> keys;
   }
 }

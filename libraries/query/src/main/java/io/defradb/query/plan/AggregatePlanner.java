@@ -185,40 +185,26 @@ final class AggregatePlanner {
     Expression value =
         target.field() == null ? null : selects.fields().of(collection, target.field());
     boolean isMax = aggregate.function().equals("_max");
-    if ((isMax || aggregate.function().equals("_min"))
-        && leaf instanceof PlanNode.Scan
+    boolean isExtreme = isMax || aggregate.function().equals("_min");
+    if (isExtreme
+        && (leaf instanceof PlanNode.Scan || leaf instanceof PlanNode.Related)
         && value instanceof Expression.Field field
         && target.order().isEmpty()
         && !target.page().isGiven()) {
-      PlanNode first = extremeRow(selects.taken(leaf, collection, target).rows(), field, isMax);
-      if (first instanceof PlanNode.Limit limit
-          && limit.source() instanceof PlanNode.OrderedRange) {
+      RowSelection all = RowSelection.of(selects.taken(leaf, collection, target).rows());
+      PlanNode first = context.rewrite(all.extreme(field, isMax).plan());
+      if (first instanceof PlanNode.RelatedRange
+          || first instanceof PlanNode.SemiJoin
+          || RowSelection.of(first).input() instanceof PlanNode.OrderedRange) {
         return new AggregateTarget.Rows(first, value);
       }
     }
+    boolean isRounded =
+        !isExtreme
+            && value != null
+            && (value.valueKind() == FieldKind.FLOAT64 || value.valueKind() == FieldKind.FLOAT32);
     return new AggregateTarget.Rows(
-        selects.rows(leaf, collection, overSet(aggregate, target)), value);
-  }
-
-  /**
-   * Plans the row with the greatest or least value, which an index can find. Equal values can
-   * differ in their time zones: {@code _max} returns the first by DocID, and {@code _min} the last.
-   */
-  private PlanNode extremeRow(PlanNode rows, Expression.Field field, boolean isMax) {
-    var isSet =
-        new RowCondition.OnValue(
-            field,
-            List.of(),
-            value -> AggregateFunctions.isInput(field.valueKind(), value),
-            IS_SET);
-    PlanNode candidates =
-        rows instanceof PlanNode.Filter filter
-            ? new PlanNode.Filter(
-                filter.source(), new RowCondition.All(List.of(filter.condition(), isSet)))
-            : new PlanNode.Filter(rows, isSet);
-    var docId = new Expression.Field(Expression.Field.DOC_ID, FieldKind.ID);
-    var keys = List.of(new PlanNode.SortKey(field, isMax), new PlanNode.SortKey(docId, !isMax));
-    return context.rewrite(new Pipeline(candidates).sort(keys).limit(new RowRange(0, 1)).rows());
+        selects.rows(leaf, collection, overSet(aggregate, target), isRounded), value);
   }
 
   /** Plans a target over related documents or group members: a field, or an inner aggregate. */

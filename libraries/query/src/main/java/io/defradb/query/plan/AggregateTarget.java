@@ -20,6 +20,18 @@ public sealed interface AggregateTarget {
 
   Kind kind();
 
+  /** Returns whether the values come from the members of the enclosing group. */
+  default boolean isOfMembers() {
+    if (!(this instanceof Rows rows)) {
+      return false;
+    }
+    PlanNode leaf = RowSelection.of(rows.rows()).input();
+    while (leaf instanceof PlanNode.Group inner) {
+      leaf = RowSelection.of(inner.source()).input();
+    }
+    return leaf instanceof PlanNode.GroupMembers;
+  }
+
   /** Returns the kind of the aggregated values: DateTime, decimal, or Float64 for all others. */
   default FieldKind valueKind() {
     FieldKind kind =

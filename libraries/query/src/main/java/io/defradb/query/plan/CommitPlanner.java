@@ -22,6 +22,9 @@ final class CommitPlanner {
 
   private static final String ALIAS = "_alias";
 
+  /** All selections of the members of a group share one list, because they have no arguments. */
+  private static final int MEMBERS_SLOT = -1;
+
   private final PlanContext context;
   private final AggregatePlanner aggregates;
 
@@ -76,7 +79,13 @@ final class CommitPlanner {
       for (String name : select.groupBy()) {
         keys.add(value(name));
       }
-      pipeline.group(keys, new GroupRequirements(true, List.of()), List.of());
+      List<PlanNode.MemberUse> uses = GroupPlanner.aggregates(select.selections(), aliases);
+      if (select.selections().stream().anyMatch(Grouping::isGroup)) {
+        uses.add(
+            new PlanNode.MemberUse(
+                MEMBERS_SLOT, RowSelection.of(new PlanNode.GroupMembers()), null));
+      }
+      pipeline = new Pipeline(new PlanNode.Group(leaf, keys, uses, null, false, true));
     }
     pipeline
         .sort(sortKeys(select.order(), aliases))
@@ -136,7 +145,7 @@ final class CommitPlanner {
       throw FieldResolver.notFound(name);
     }
     if (part.kind() == CommitSelect.Kind.GROUP) {
-      return new Output.Objects(name, over(new PlanNode.GroupMembers(), part));
+      return new Output.Objects(name, over(new PlanNode.GroupSelectionRows(MEMBERS_SLOT), part));
     }
     List<Output.Part> parts = parts(part.selections());
     return "signature".equals(part.fieldName())

@@ -3,7 +3,11 @@ package io.defradb.query.plan;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.query.filter.ValueTest;
+import io.defradb.request.TimeBucket;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.IndexDescription;
 import java.util.List;
+import java.util.Set;
 
 /**
  * An expression in a query plan that computes a value from a row, such as a field, a related
@@ -19,6 +23,8 @@ public sealed interface Expression {
     POSITION_IN,
     FIRST_ELEMENT,
     JSON_LEAF,
+    INDEX_POSITION,
+    TIME_BUCKET,
     AGGREGATE,
     SIMILARITY
   }
@@ -28,6 +34,21 @@ public sealed interface Expression {
   /** Returns the kind of the values, which decides how they compare and print. */
   FieldKind valueKind();
 
+  /** Returns whether this is a field whose different values never compare as equal. */
+  default boolean isExactField() {
+    return this instanceof Field
+        && Set.of(FieldKind.ID, FieldKind.STRING, FieldKind.INT, FieldKind.BOOLEAN)
+            .contains(valueKind());
+  }
+
+  /** Returns the field of the row on which alone the value depends, or else this expression. */
+  default Expression origin() {
+    if (this instanceof RelatedValue related && related.relation().isPrimary()) {
+      return new Field(related.relation().keyIndex(), FieldKind.ID);
+    }
+    return this instanceof PositionIn position ? position.inner().origin() : this;
+  }
+
   /** A field of the row itself; {@code operator.Row} defines the field numbers. */
   record Field(int index, FieldKind valueKind) implements Expression {
     /** {@code _docID} of a document. */
@@ -35,6 +56,13 @@ public sealed interface Expression {
 
     /** {@code _deleted} of a document. */
     public static final int DELETED = -2;
+
+    /** Returns a field of a collection's documents, or their DocID. */
+    public static Field of(CollectionVersion collection, int index) {
+      return new Field(
+          index,
+          index == DOC_ID ? FieldKind.ID : collection.valueKind(collection.fields().get(index)));
+    }
 
     @Override
     public Kind kind() {
@@ -153,6 +181,32 @@ public sealed interface Expression {
     @Override
     public FieldKind valueKind() {
       return part == Part.VALUE ? FieldKind.JSON : FieldKind.INT;
+    }
+  }
+
+  /** A text that sorts like the document's entry among the stored entries of an index. */
+  record IndexPosition(CollectionVersion collection, IndexDescription index) implements Expression {
+    @Override
+    public Kind kind() {
+      return Kind.INDEX_POSITION;
+    }
+
+    @Override
+    public FieldKind valueKind() {
+      return FieldKind.STRING;
+    }
+  }
+
+  /** The start of the bucket that contains a time, in seconds since 1970; null without a time. */
+  record BucketStart(Field time, TimeBucket bucket) implements Expression {
+    @Override
+    public Kind kind() {
+      return Kind.TIME_BUCKET;
+    }
+
+    @Override
+    public FieldKind valueKind() {
+      return FieldKind.INT;
     }
   }
 

@@ -1,28 +1,29 @@
 package io.defradb.query.plan;
 
+import io.defradb.document.FieldKind;
 import io.defradb.request.Aggregate;
+import io.defradb.request.Filter;
 import io.defradb.request.Select;
 import io.defradb.request.Selection;
 import io.defradb.request.Similarity;
+import io.defradb.request.TimeBucket;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the query planner that plans {@code groupBy} and the {@code _group} selections that
- * return each group's members. Each group selects its own members, or a selection of {@code _group}
- * runs once over the members of all groups, and its rows are then assigned to their groups. In the
- * second case the first selection decides the order of the groups: its rows and those of the source
- * alternate.
+ * The part of the query planner that plans {@code groupBy}, and what each group keeps of its
+ * members for its {@code _group} selections and aggregates.
  */
 final class GroupPlanner {
+
   private final PlanContext context;
   private final SelectPlanner selects;
-  private final Map<Select, Members> members = new IdentityHashMap<>();
+  private final Map<Select, PlanNode.MemberUse> listed = new IdentityHashMap<>();
 
   GroupPlanner(PlanContext context, SelectPlanner selects) {
     this.context = context;
@@ -30,91 +31,94 @@ final class GroupPlanner {
   }
 
   /**
-   * A planned selection of members.
+   * Plans the grouping of {@code select}.
    *
-   * @param slot where a group stores the rows assigned to it
-   * @param aliases the selected values by response name
+   * @param ofGroups the filter of the groups
+   * @param order the order of the groups
    */
-  private record Members(int slot, Map<String, Expression> aliases) {}
-
-  /** Adds the grouping of {@code select} to a pipeline. */
-  void group(
-      Pipeline pipeline,
+  PlanNode.Group group(
+      PlanNode source,
       CollectionVersion collection,
       Select select,
-      Map<String, Expression> aliases) {
-    List<String> groupBy = select.groupBy() == null ? List.of() : select.groupBy();
-    var keys = new ArrayList<Expression>();
-    for (String name : groupBy) {
-      keys.add(selects.fields().groupKey(collection, name));
-    }
-    List<PlanNode.GroupSelection> groupSelections =
-        context.semantics().areGroupsSelectedTogether()
-            ? groupSelections(collection, select.selections(), groupBy)
-            : List.of();
-    pipeline.group(keys, GroupRequirements.of(select.selections(), aliases), groupSelections);
-  }
-
-  private List<PlanNode.GroupSelection> groupSelections(
-      CollectionVersion collection, List<Selection> selections, List<String> groupBy) {
-    var groupSelections = new ArrayList<PlanNode.GroupSelection>();
-    boolean isFirst = true;
-    for (Selection selection : selections) {
+      Map<String, Expression> aliases,
+      @Nullable Filter ofGroups,
+      List<PlanNode.SortKey> order) {
+    List<Expression> keys = keys(collection, select);
+    List<PlanNode.MemberUse> uses = aggregates(select.selections(), aliases);
+    for (Selection selection : select.selections()) {
       if (selection instanceof Select inner && Grouping.isGroup(inner)) {
-        if (!isPlain(inner)) {
-          PlanNode rows = ofAll(collection, inner, groupBy);
-          groupSelections.add(
-              new PlanNode.GroupSelection(members(collection, inner).slot(), rows, isFirst));
-        }
-        isFirst = false;
+        uses.add(listed(collection, inner));
       }
     }
-    PlanNode firstRows = isFirst ? takenByAggregate(collection, selections) : null;
-    if (firstRows != null) {
-      groupSelections.add(new PlanNode.GroupSelection(context.nextSlot(), firstRows, true));
-    }
-    return groupSelections;
+    List<Expression> sorted = order.stream().map(PlanNode.SortKey::expression).toList();
+    // Inner groups with equal keys tie across the enclosing groups.
+    boolean isSortedAfter =
+        !(RowSelection.of(source).input() instanceof PlanNode.GroupMembers)
+            && keys.stream().allMatch(key -> key.isExactField() && sorted.contains(key));
+    boolean isLastMemberUsed =
+        select.selections().stream().anyMatch(Similarity.class::isInstance)
+            || (ofGroups != null && !ofGroups.leaves().allMatch(FilterSplit::isNamingAlias))
+            || !sorted.stream()
+                .allMatch(it -> it instanceof Expression.Aggregated || keys.contains(it.origin()));
+    RowSelection deciding =
+        context.semantics().areGroupsSelectedTogether() && !isSortedAfter
+            ? firstSelection(collection, select.selections())
+            : null;
+    return new PlanNode.Group(source, keys, uses, deciding, isSortedAfter, isLastMemberUsed);
   }
 
-  /** Returns whether {@code inner} selects all members in their original order. */
-  private static boolean isPlain(Select inner) {
-    return inner.groupBy() == null
-        && inner.filter() == null
-        && inner.docIds() == null
-        && inner.order().isEmpty()
-        && inner.selections().stream().noneMatch(Similarity.class::isInstance);
+  private List<Expression> keys(CollectionVersion collection, Select select) {
+    TimeBucket bucket = select.bucket();
+    List<Expression> keys = new ArrayList<>();
+    for (String name : Objects.requireNonNull(select.groupBy())) {
+      Expression key = selects.fields().groupKey(collection, name);
+      keys.add(
+          bucket != null
+                  && key instanceof Expression.Field time
+                  && time.valueKind() == FieldKind.DATE_TIME
+              ? new Expression.BucketStart(time, bucket)
+              : key);
+    }
+    if (bucket != null && keys.stream().noneMatch(Expression.BucketStart.class::isInstance)) {
+      throw TimeBucket.withoutTime();
+    }
+    return keys;
   }
 
-  /** Plans the rows of {@code inner} over the members of all enclosing groups together. */
-  private PlanNode ofAll(CollectionVersion collection, Select inner, List<String> groupBy) {
-    Select whole = inner;
-    if (inner.groupBy() != null) {
-      var keys = new LinkedHashSet<>(inner.groupBy());
-      keys.addAll(groupBy);
-      whole = inner.groupedBy(List.copyOf(keys));
+  /** Returns the uses of members by the aggregates among some selections. */
+  static List<PlanNode.MemberUse> aggregates(
+      List<Selection> selections, Map<String, Expression> aliases) {
+    List<PlanNode.MemberUse> uses = new ArrayList<>();
+    for (Selection selection : selections) {
+      if (aliases.get(selection.responseName()) instanceof Expression.Aggregated aggregate) {
+        for (AggregateTarget target : aggregate.targets()) {
+          if (target instanceof AggregateTarget.Rows rows && rows.isOfMembers()) {
+            uses.add(
+                new PlanNode.MemberUse(aggregate.slot(), RowSelection.of(rows.rows()), aggregate));
+          }
+        }
+      }
     }
-    Pipeline rows =
-        selects.unlimited(
-            selects.restricted(new PlanNode.GroupMembers(), inner.docIds()),
-            collection,
-            whole,
-            members(collection, inner).aliases());
-    return context.rewrite(rows.rows());
+    return uses;
   }
 
   /**
-   * Returns the members that the first aggregate uses if no members are selected; null for all
-   * members in their original order.
+   * Returns the members of the first {@code _group}, or else of the first aggregate, without a
+   * limit.
    */
-  private @Nullable PlanNode takenByAggregate(
+  private @Nullable RowSelection firstSelection(
       CollectionVersion collection, List<Selection> selections) {
+    for (Selection selection : selections) {
+      if (selection instanceof Select inner && Grouping.isGroup(inner)) {
+        return listed(collection, inner).members().limitedTo(RowRange.ALL);
+      }
+    }
     for (Selection selection : selections) {
       if (selection instanceof Aggregate aggregate) {
         for (Aggregate.Target target : aggregate.targets()) {
           if (target.host().equals(Select.GROUP)) {
-            PlanNode firstRows =
-                selects.aggregates().membersTaken(collection, aggregate, target).rows();
-            return firstRows instanceof PlanNode.GroupMembers ? null : context.rewrite(firstRows);
+            return RowSelection.of(
+                selects.aggregates().membersTaken(collection, aggregate, target).rows());
           }
         }
       }
@@ -122,31 +126,27 @@ final class GroupPlanner {
     return null;
   }
 
-  private Members members(CollectionVersion collection, Select select) {
-    Members existing = members.get(select);
-    if (existing == null) {
+  private PlanNode.MemberUse listed(CollectionVersion collection, Select select) {
+    PlanNode.MemberUse use = listed.get(select);
+    if (use == null) {
       Grouping.check(select.groupBy(), select.selections());
-      existing = new Members(context.nextSlot(), selects.aliases(collection, select.selections()));
-      members.put(select, existing);
+      PlanNode leaf = selects.restricted(new PlanNode.GroupMembers(), select.docIds());
+      Pipeline members =
+          selects
+              .unlimited(leaf, collection, select, selects.aliases(collection, select.selections()))
+              .limit(context.semantics().range(select.page()));
+      use = new PlanNode.MemberUse(context.nextSlot(), RowSelection.of(members.rows()), null);
+      listed.put(select, use);
     }
-    return existing;
+    return use;
   }
 
   /** Plans the rows that one group returns for {@code select}, a selection of its members. */
   SelectPlan selection(CollectionVersion collection, Select select) {
-    if (!context.semantics().areGroupsSelectedTogether()) {
-      PlanNode all = selects.restricted(new PlanNode.GroupMembers(), select.docIds());
-      return selects.over(all, collection, select);
-    }
-    Members groupMembers = members(collection, select);
-    var pipeline =
-        new Pipeline(
-            isPlain(select)
-                ? new PlanNode.GroupMembers()
-                : new PlanNode.GroupSelectionRows(groupMembers.slot()));
-    pipeline.limit(context.semantics().range(select.page())); // a limit applies to each group
     return new SelectPlan(
-        pipeline.rows(),
-        selects.outputs().of(collection, select.selections(), groupMembers.aliases()));
+        new PlanNode.GroupSelectionRows(listed(collection, select).slot()),
+        selects
+            .outputs()
+            .of(collection, select.selections(), selects.aliases(collection, select.selections())));
   }
 }

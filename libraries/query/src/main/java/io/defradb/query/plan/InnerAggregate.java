@@ -6,6 +6,7 @@ import io.defradb.request.Aggregate;
 import io.defradb.request.Order;
 import io.defradb.request.Select;
 import io.defradb.request.Selection;
+import io.defradb.request.TimeBucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ record InnerAggregate(Aggregate.Target outer, Select list, Aggregate aggregate) 
       String function,
       Set<Aggregate.Target> targets,
       @Nullable Set<String> groupBy,
+      @Nullable TimeBucket bucket,
       List<Selection> aliased,
       List<Definition> inner) {}
 
@@ -81,7 +83,8 @@ record InnerAggregate(Aggregate.Target outer, Select list, Aggregate aggregate) 
         list.groupBy(),
         outer.page(),
         false,
-        isNamingAlias() ? list.selections() : List.of(aggregate));
+        isNamingAlias() ? list.selections() : List.of(aggregate),
+        list.bucket());
   }
 
   /** Returns the order of the rows, which matters only for a limit or an offset. */
@@ -99,6 +102,7 @@ record InnerAggregate(Aggregate.Target outer, Select list, Aggregate aggregate) 
         aggregate.function(),
         Set.copyOf(aggregate.targets()),
         list.groupBy() == null ? null : Set.copyOf(list.groupBy()),
+        list.bucket(),
         isNamingAlias() ? list.selections() : List.of(),
         aggregate.targets().stream()
             .flatMap(target -> find(target, list.selections()).stream())

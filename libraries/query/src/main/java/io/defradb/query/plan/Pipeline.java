@@ -21,19 +21,6 @@ final class Pipeline {
     return this;
   }
 
-  /**
-   * Adds grouping. Members are stored if {@code requirements} or any of the {@code groupSelections}
-   * needs them.
-   */
-  Pipeline group(
-      List<Expression> keys,
-      GroupRequirements requirements,
-      List<PlanNode.GroupSelection> groupSelections) {
-    boolean isMembersKept = requirements.isMembersKept() || !groupSelections.isEmpty();
-    rows = new PlanNode.Group(rows, keys, isMembersKept, requirements.running(), groupSelections);
-    return this;
-  }
-
   Pipeline sort(List<PlanNode.SortKey> keys) {
     if (!keys.isEmpty()) {
       rows = new PlanNode.Sort(rows, keys, 0);

@@ -10,6 +10,7 @@ import io.defradb.schema.IndexDescription;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +31,9 @@ public sealed interface PlanNode {
     VIEW,
     KEPT_VIEW,
     RELATED,
+    RELATED_RANGE,
+    SEMI_JOIN,
+    GROUP_HEADS,
     GROUP_MEMBERS,
     DEALT,
     COMMIT_SCAN,
@@ -88,15 +92,12 @@ public sealed interface PlanNode {
   }
 
   /**
-   * The documents of the smallest of several ranges, by DocID. The result may contain others, too.
+   * The documents of the smallest choice of ranges, by DocID. The result may contain others, too.
    *
    * @param fallback the leaf to read if no range is available and faster
    */
-  record IndexRange(List<ValueRange> ranges, PlanNode fallback) implements PlanNode {
-    public IndexRange {
-      ranges = List.copyOf(ranges);
-    }
-
+  record IndexRange(CollectionVersion collection, Ranges.Choice ranges, PlanNode fallback)
+      implements PlanNode {
     @Override
     public Kind kind() {
       return Kind.INDEX_RANGE;
@@ -104,28 +105,81 @@ public sealed interface PlanNode {
   }
 
   /**
-   * The rows of a sort, read from a range that has the order of its first keys.
+   * The rows of a sort, merged from ranges that have the order of its first keys.
    *
-   * @param descending the directions in which the range is read
-   * @param condition the filter below the sort
    * @param alternatives ranges of other indexes that contain all rows, and can be smaller
-   * @param sort returns the same rows without the range
+   * @param sort returns the same rows without the parts
    */
   record OrderedRange(
-      ValueRange range,
-      List<Boolean> descending,
-      RowCondition condition,
-      List<ValueRange> alternatives,
-      Sort sort)
+      CollectionVersion collection, List<OrderedPart> parts, Ranges.Choice alternatives, Sort sort)
       implements PlanNode {
-    public OrderedRange {
-      descending = List.copyOf(descending);
-      alternatives = List.copyOf(alternatives);
-    }
-
     @Override
     public Kind kind() {
       return Kind.ORDERED_RANGE;
+    }
+  }
+
+  /**
+   * One range of an {@link OrderedRange}.
+   *
+   * @param descending the directions in which the range is read
+   * @param condition selects the rows that this range contributes
+   */
+  record OrderedPart(ValueRange range, List<Boolean> descending, RowCondition condition) {}
+
+  /**
+   * A filtered or sorted list of a relation, which an index can serve once the enclosing row is
+   * known.
+   *
+   * @param planner plans the rows for the DocID of the enclosing row
+   * @param fallback returns the same rows from the whole list
+   */
+  record RelatedRange(Relation relation, Function<Value, PlanNode> planner, PlanNode fallback)
+      implements PlanNode {
+    @Override
+    public Kind kind() {
+      return Kind.RELATED_RANGE;
+    }
+  }
+
+  /**
+   * Rows with conditions on related documents, which can be found from these documents.
+   *
+   * @param rowsWanted the number of rows after which the fallback stops reading
+   * @param planner plans the rows, given the join keys of the documents that match some conditions
+   * @param fallback returns the same rows by testing each candidate
+   */
+  record SemiJoin(
+      CollectionVersion collection,
+      List<RowCondition.HasRelated> conditions,
+      long rowsWanted,
+      Function<Map<RowCondition, List<Value>>, PlanNode> planner,
+      PlanNode fallback)
+      implements PlanNode {
+    @Override
+    public Kind kind() {
+      return Kind.SEMI_JOIN;
+    }
+  }
+
+  /**
+   * Groups of which only the first members in the order of an index are used.
+   *
+   * @param ranges contain all members; their first {@code fields} fields tell the groups apart
+   * @param source the members of all groups
+   * @param uses those of the group, each over {@code source} and with a limit
+   * @param fallback returns the same groups from all members
+   */
+  record GroupHeads(
+      List<ValueRange> ranges,
+      int fields,
+      RowSelection source,
+      List<MemberUse> uses,
+      Group fallback)
+      implements PlanNode {
+    @Override
+    public Kind kind() {
+      return Kind.GROUP_HEADS;
     }
   }
 
@@ -172,7 +226,9 @@ public sealed interface PlanNode {
     }
   }
 
-  /** The members of the enclosing group. */
+  /**
+   * The members of the enclosing groups. Only the {@link Group} above runs plans with this leaf.
+   */
   record GroupMembers() implements PlanNode {
     @Override
     public Kind kind() {
@@ -258,21 +314,22 @@ public sealed interface PlanNode {
    * One row per distinct combination of keys, in order of first appearance. Its fields are those of
    * its last member.
    *
-   * @param isMembersKept whether members are stored; if not, only {@code running} is
-   * @param running aggregates that are updated with each member, so that members can be dropped
-   * @param groupSelections plans that run over the members of all groups together
+   * @param uses all that the groups keep of their members
+   * @param deciding selects from the members of all groups. Its rows and those of the source
+   *     alternate, and a group's first row sets its position
+   * @param isSortedAfter whether a sort without ties follows, so that any order will do
+   * @param isLastMemberUsed whether later steps may read fields other than the keys
    */
   record Group(
       PlanNode source,
       List<Expression> keys,
-      boolean isMembersKept,
-      List<RunningAggregate> running,
-      List<GroupSelection> groupSelections)
+      List<MemberUse> uses,
+      @Nullable RowSelection deciding,
+      boolean isSortedAfter,
+      boolean isLastMemberUsed)
       implements PlanNode {
-    public Group {
-      keys = List.copyOf(keys);
-      running = List.copyOf(running);
-      groupSelections = List.copyOf(groupSelections);
+    public Group over(PlanNode other) {
+      return new Group(other, keys, uses, deciding, isSortedAfter, isLastMemberUsed);
     }
 
     @Override
@@ -282,18 +339,10 @@ public sealed interface PlanNode {
   }
 
   /**
-   * A plan that runs over the members of all groups; each row is assigned to the group with its
-   * keys.
+   * Members that each group lists or aggregates.
    *
-   * @param isDeciding whether this plan decides the order of groups: rows of the source and of this
-   *     plan alternate, and a group's first row sets its position
+   * @param slot where a group stores the members, or the result of the aggregate
+   * @param aggregate has the members as a target; null if they are listed
    */
-  record GroupSelection(int slot, PlanNode rows, boolean isDeciding) {}
-
-  /**
-   * An aggregate that is updated with each member.
-   *
-   * @param value the aggregated value; null if members are only counted
-   */
-  record RunningAggregate(int slot, String function, @Nullable Expression value) {}
+  record MemberUse(int slot, RowSelection members, Expression.@Nullable Aggregated aggregate) {}
 }

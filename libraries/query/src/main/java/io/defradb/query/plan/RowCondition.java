@@ -1,10 +1,14 @@
 package io.defradb.query.plan;
 
+import io.defradb.db.ValueRange;
 import io.defradb.document.Value;
+import io.defradb.query.filter.ComparisonRules;
+import io.defradb.query.filter.FieldTests;
 import io.defradb.query.filter.ValueTest;
 import io.defradb.request.Filter;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * A compiled filter predicate in a query plan: a tree of AND, OR and NOT over tests of a row's
@@ -68,6 +72,31 @@ public sealed interface RowCondition {
       }
       case SHOWN -> holdsForNothing(((HasSelectedRelated) condition).condition());
     };
+  }
+
+  /** Returns the condition that a field has one of some values. */
+  static RowCondition oneOf(Expression.Field field, List<Value> values) {
+    var written =
+        values.size() == 1
+            ? new Filter.Condition.Compare("_eq", values.get(0))
+            : new Filter.Condition.Compare("_in", new Value.Items(values));
+    return new OnValue(
+        field,
+        List.of(),
+        FieldTests.of(field.valueKind(), written, ComparisonRules.PLAIN),
+        written);
+  }
+
+  /** Returns the condition that the first fields of a range's order have some values. */
+  static RowCondition startingWith(ValueRange range, List<Value> values) {
+    return new All(
+        IntStream.range(0, values.size())
+            .mapToObj(
+                i ->
+                    oneOf(
+                        Expression.Field.of(range.collection(), range.fields().get(i)),
+                        List.of(values.get(i))))
+            .toList());
   }
 
   /** The kinds of conditions, for exhaustive switches. */

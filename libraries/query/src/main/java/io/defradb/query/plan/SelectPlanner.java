@@ -168,8 +168,9 @@ final class SelectPlanner {
           .filter(condition(collection, filter.ofDocuments(), aliases, select.selections()))
           .filter(compared(similarities, filter.ofSimilarities(), aliases))
           .sort(keysOfGroups);
-      groups.group(pipeline, collection, select, aliases);
-      pipeline
+      return new Pipeline(
+              groups.group(
+                  pipeline.rows(), collection, select, aliases, filter.ofComputed(), keysOfOrder))
           .filter(condition(collection, filter.ofComputed(), aliases, select.selections()))
           .sort(keysOfOrder);
     }
@@ -297,8 +298,14 @@ final class SelectPlanner {
             new Filter.Condition.Compare("_in", new Value.Items(values))));
   }
 
-  /** Plans the rows of one aggregate's target, without outputs. */
-  PlanNode rows(PlanNode leaf, CollectionVersion collection, Aggregate.Target target) {
+  /**
+   * Plans the rows of one aggregate's target, without outputs.
+   *
+   * @param isRounded whether the order of the values can change the result
+   */
+  PlanNode rows(
+      PlanNode leaf, CollectionVersion collection, Aggregate.Target target, boolean isRounded) {
+    List<PlanNode.SortKey> keys = sortKeys.of(collection, List.of(), target.order(), Map.of());
     // The order of ties matters only if a limit or offset leaves out rows.
     List<PlanNode.SortKey> ties =
         target.page().isGiven()
@@ -307,7 +314,7 @@ final class SelectPlanner {
     return context.rewrite(
         new Pipeline(leaf)
             .filter(condition(collection, target.filter(), Map.of()))
-            .sort(joined(sortKeys.of(collection, List.of(), target.order(), Map.of()), ties))
+            .sort(isRounded || target.page().isGiven() ? joined(keys, ties) : List.of())
             .limit(semantics.range(target.page()))
             .rows());
   }

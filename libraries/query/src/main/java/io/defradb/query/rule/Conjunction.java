@@ -19,6 +19,19 @@ final class Conjunction {
     return parts;
   }
 
+  /** Returns the alternatives of a condition's part, each together with the given other parts. */
+  static List<RowCondition> branches(RowCondition.Any any, List<RowCondition> others) {
+    var common = new RowCondition.All(others);
+    return any.parts().stream()
+        .<RowCondition>map(it -> new RowCondition.All(List.of(it, common)))
+        .toList();
+  }
+
+  /** Returns the parts of a condition that have no alternatives. */
+  static List<RowCondition> plainParts(RowCondition condition) {
+    return parts(condition).stream().filter(it -> !(it instanceof RowCondition.Any)).toList();
+  }
+
   private static void collect(RowCondition condition, List<RowCondition> parts) {
     if (condition instanceof RowCondition.All all) {
       for (RowCondition part : all.parts()) {

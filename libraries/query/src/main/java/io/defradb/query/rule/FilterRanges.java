@@ -10,21 +10,34 @@ import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.RowCondition;
 import io.defradb.request.Filter.Condition;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.schema.IndexDescription;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Derives from a filter the range of each index that contains all matching documents. Operands of
  * another type, which {@code _alias} allows, are left to the filter.
  */
 final class FilterRanges {
+  /**
+   * The number of ranges into which the lists and alternatives of a filter may expand, per index.
+   */
+  static final int RANGES_MAX = 32_768;
+
   private static final Bound ABOVE_NULL = new Bound(Value.NULL, false);
 
-  private final Map<Integer, Value> equal = new HashMap<>();
+  /** The bounds that only require a field to be set. */
+  static final Bounds SET = new Bounds(ABOVE_NULL, null);
+
+  private final Map<Integer, List<Value>> equal = new TreeMap<>();
   private final Map<Integer, Bound> low = new HashMap<>();
   private final Map<Integer, Bound> high = new HashMap<>();
 
@@ -48,12 +61,19 @@ final class FilterRanges {
   private void add(Expression.Field field, Condition condition) {
     if (condition instanceof Condition.All all) {
       all.parts().forEach(part -> add(field, part));
+    } else if (condition instanceof Condition.Compare in && in.operator().equals("_in")) {
+      if (in.operand() instanceof Value.Items items
+          && items.values().stream().allMatch(it -> ValueRange.isSortable(field.valueKind(), it))) {
+        var distinct = new TreeSet<Value>(ValueOrder.of(field.valueKind()));
+        distinct.addAll(items.values());
+        allow(field, List.copyOf(distinct));
+      }
     } else if (condition instanceof Condition.Compare compare
         && ValueRange.isSortable(field.valueKind(), compare.operand())) {
       Value operand = compare.operand();
       String operator = compare.operator();
       switch (operator) {
-        case "_eq" -> equal.put(field.index(), operand);
+        case "_eq" -> allow(field, List.of(operand));
         case "_gt", "_ge" -> narrow(low, 1, field, new Bound(operand, operator.equals("_ge")));
         case "_lt", "_le" -> {
           narrow(high, -1, field, new Bound(operand, operator.equals("_le")));
@@ -71,6 +91,10 @@ final class FilterRanges {
     }
   }
 
+  private void allow(Expression.Field field, List<Value> values) {
+    equal.merge(field.index(), values, (old, given) -> old.size() < given.size() ? old : given);
+  }
+
   /** Keeps the greater bound if {@code sign} is 1, and the lesser bound if it is -1. */
   private static void narrow(
       Map<Integer, Bound> bounds, int sign, Expression.Field field, Bound bound) {
@@ -83,51 +107,86 @@ final class FilterRanges {
 
   /** Returns the fields in which all matching documents are equal. */
   Set<Integer> constantFields() {
+    return equal.entrySet().stream()
+        .filter(it -> it.getValue().size() == 1)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  /** Returns the fields that must have one of some values. */
+  Set<Integer> listedFields() {
     return equal.keySet();
   }
 
-  /**
-   * Returns the range of DocIDs and the range of each index; empty if no range can replace the
-   * leaf.
-   */
-  List<ValueRange> of(PlanNode leaf) {
+  /** Returns the fields that have a bound other than being set. */
+  List<Integer> boundedFields() {
+    return low.keySet().stream().filter(it -> !bounds(it).equals(SET)).toList();
+  }
+
+  /** Returns the scan whose ranges can replace a leaf, or {@code null}. */
+  static PlanNode.@Nullable Scan scanOf(PlanNode leaf) {
     if (leaf instanceof PlanNode.IndexRange range) {
-      return of(range.fallback());
+      return scanOf(range.fallback());
     }
     if (leaf instanceof PlanNode.IndexLookup lookup && !lookup.index().isUnique()) {
-      return of(lookup.collection(), false);
+      return new PlanNode.Scan(lookup.collection(), false);
     }
-    return leaf instanceof PlanNode.Scan scan
-        ? of(scan.collection(), scan.isDeletedShown())
-        : List.of();
+    return leaf instanceof PlanNode.Scan scan ? scan : null;
   }
 
-  private List<ValueRange> of(CollectionVersion collection, boolean isDeletedShown) {
-    List<ValueRange> ranges = new ArrayList<>();
-    ranges.add(range(collection, List.of(), isDeletedShown));
-    for (IndexDescription index : collection.indexes()) {
-      List<Integer> fields = ValueRange.fieldsOf(collection, index);
-      if (!fields.isEmpty() && !isDeletedShown) {
-        ranges.add(range(collection, fields, false));
-      }
+  /**
+   * Returns for the order of DocIDs, and for each other order, at most {@code max} ranges that
+   * contain all matches.
+   */
+  List<List<ValueRange>> of(PlanNode.Scan scan, int max) {
+    List<List<ValueRange>> byOrder = new ArrayList<>(List.of(ofDocIds(scan, max)));
+    if (!scan.isDeletedShown()) {
+      ValueRange.ordersOf(scan.collection())
+          .forEach(it -> byOrder.add(ofOrder(scan.collection(), it, max)));
     }
-    return ranges;
+    return byOrder;
   }
 
-  private ValueRange range(
-      CollectionVersion collection, List<Integer> fields, boolean isDeletedShown) {
-    List<Value> values = new ArrayList<>();
-    Bounds next = Bounds.NONE;
-    for (int field : fields) {
-      Value value = equal.get(field);
-      if (value == null) {
-        next = bounds(field);
+  private List<ValueRange> ofDocIds(PlanNode.Scan scan, int max) {
+    List<Value> docIds = equal.get(Expression.Field.DOC_ID);
+    Stream<Bounds> bounds =
+        docIds == null || docIds.size() > max
+            ? Stream.of(bounds(Expression.Field.DOC_ID))
+            : docIds.stream().map(it -> new Bounds(new Bound(it, true), new Bound(it, true)));
+    return bounds
+        .map(
+            it ->
+                new ValueRange(
+                    scan.collection(),
+                    List.of(),
+                    List.of(),
+                    Bounds.NONE,
+                    it,
+                    scan.isDeletedShown()))
+        .toList();
+  }
+
+  List<ValueRange> ofOrder(CollectionVersion collection, List<Integer> fields, int max) {
+    List<List<Value>> prefixes = List.of(List.of());
+    int length = 0;
+    for (; length < fields.size(); length++) {
+      List<Value> values = equal.get(fields.get(length));
+      if (values == null || (long) values.size() * prefixes.size() > max) {
         break;
       }
-      values.add(value);
+      prefixes =
+          prefixes.stream()
+              .flatMap(
+                  prefix ->
+                      values.stream()
+                          .map(it -> Stream.concat(prefix.stream(), Stream.of(it)).toList()))
+              .toList();
     }
-    return new ValueRange(
-        collection, fields, values, next, bounds(Expression.Field.DOC_ID), isDeletedShown);
+    Bounds next = length < fields.size() ? bounds(fields.get(length)) : Bounds.NONE;
+    Bounds docIds = bounds(Expression.Field.DOC_ID);
+    return prefixes.stream()
+        .map(it -> new ValueRange(collection, fields, it, next, docIds, false))
+        .toList();
   }
 
   private Bounds bounds(int field) {

@@ -53,7 +53,7 @@ final class IndexEqualityRule implements PlanRule {
    * Returns whether index entries can be searched for the operand. Operands of {@code _alias} are
    * untyped JSON, where 30 is not an Int.
    */
-  static boolean isEntry(FieldKind kind, Value operand) {
+  private static boolean isEntry(FieldKind kind, Value operand) {
     return switch (kind) {
       case ID, STRING, BLOB, DECIMAL -> operand instanceof Value.Text;
       case BOOLEAN -> operand instanceof Value.Bool;

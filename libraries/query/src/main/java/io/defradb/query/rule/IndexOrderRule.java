@@ -3,12 +3,14 @@ package io.defradb.query.rule;
 import io.defradb.db.ValueRange;
 import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
+import io.defradb.query.plan.Ranges;
 import io.defradb.query.plan.RowCondition;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * A query optimizer rule that reads documents in the order of an index or of their DocIDs instead
@@ -26,35 +28,94 @@ final class IndexOrderRule implements PlanRule {
   }
 
   private static PlanNode ordered(PlanNode.Sort sort, RowCondition condition, PlanNode leaf) {
-    var filter = new FilterRanges(condition);
-    List<ValueRange> ranges = filter.of(leaf);
-    if (ranges.isEmpty() || hasSimilarity(condition)) {
+    PlanNode.Scan scan = FilterRanges.scanOf(leaf);
+    if (scan == null || hasSimilarity(condition)) {
       return sort;
     }
-    List<PlanNode.SortKey> keys = deciding(sort, filter.constantFields());
+    List<PlanNode.SortKey> keys = deciding(sort, new FilterRanges(condition).constantFields());
     if (keys.isEmpty()
         || (isField(keys.get(0), Expression.Field.DOC_ID) && !keys.get(0).isDescending())) {
       return sort.source(); // every leaf with ranges is sorted by DocID
     }
-    ValueRange best =
-        ranges.stream()
-            .filter(range -> !directions(range, keys).isEmpty())
-            .max(
-                Comparator.comparingInt((ValueRange range) -> range.equal().size())
-                    .thenComparingInt(range -> directions(range, keys).size()))
-            .orElse(null);
-    if (best == null) {
+    List<PlanNode.OrderedPart> parts = parts(scan, sort, condition);
+    if (parts.isEmpty()) {
       return sort;
     }
-    List<ValueRange> alternatives =
-        ranges.stream()
+    List<Integer> fields = parts.get(0).range().fields();
+    List<Ranges> alternatives =
+        IndexRangeRule.choice(scan, condition, FilterRanges.RANGES_MAX).options().stream()
             .filter(
                 it ->
-                    it.isRestricted()
-                        && !it.fields().isEmpty()
-                        && !it.fields().equals(best.fields()))
+                    it.all().allMatch(range -> range.isWholeKey() || range.onlyDocId() != null)
+                        || it.all()
+                            .anyMatch(
+                                range ->
+                                    !range.fields().isEmpty() && !range.fields().equals(fields)))
             .toList();
-    return new PlanNode.OrderedRange(best, directions(best, keys), condition, alternatives, sort);
+    return new PlanNode.OrderedRange(
+        scan.collection(), parts, new Ranges.Choice(alternatives), sort);
+  }
+
+  /**
+   * Returns the parts of each alternative of an {@code _or} if all are narrower, or else those of
+   * the whole condition.
+   */
+  private static List<PlanNode.OrderedPart> parts(
+      PlanNode.Scan scan, PlanNode.Sort sort, RowCondition condition) {
+    List<PlanNode.OrderedPart> whole = best(scan, sort, condition, FilterRanges.RANGES_MAX);
+    List<RowCondition> all = Conjunction.parts(condition);
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i) instanceof RowCondition.Any any) {
+        List<RowCondition> others = new ArrayList<>(all);
+        others.remove(i);
+        List<List<PlanNode.OrderedPart>> branches =
+            Conjunction.branches(any, others).stream()
+                .map(it -> best(scan, sort, it, FilterRanges.RANGES_MAX / any.parts().size()))
+                .takeWhile(
+                    it ->
+                        !it.isEmpty()
+                            && it.get(0).range().isRestricted()
+                            && (whole.isEmpty() || !it.get(0).range().equals(whole.get(0).range())))
+                .toList();
+        if (branches.size() == any.parts().size()) {
+          return branches.stream().flatMap(List::stream).toList();
+        }
+      }
+    }
+    return whole;
+  }
+
+  /** Returns the ranges of the order that has the most required values, and then the most keys. */
+  private static List<PlanNode.OrderedPart> best(
+      PlanNode.Scan scan, PlanNode.Sort sort, RowCondition condition, int max) {
+    var filter = new FilterRanges(condition);
+    Function<List<ValueRange>, List<Boolean>> directions =
+        ranges -> {
+          ValueRange range = ranges.get(0);
+          Set<Integer> constant = new HashSet<>(filter.constantFields());
+          constant.addAll(range.fields().subList(0, range.equal().size()));
+          return directions(range, deciding(sort, constant));
+        };
+    List<ValueRange> best =
+        filter.of(scan, max).stream()
+            .filter(it -> !it.isEmpty() && !directions.apply(it).isEmpty())
+            .max(
+                Comparator.comparingInt((List<ValueRange> it) -> it.get(0).equal().size())
+                    .thenComparingInt(it -> directions.apply(it).size()))
+            .orElse(List.of());
+    List<Boolean> descending = best.isEmpty() ? List.of() : directions.apply(best);
+    // Long strings with the same beginning share a range, so each part tests its own values.
+    return best.stream()
+        .map(
+            it ->
+                new PlanNode.OrderedPart(
+                    it,
+                    descending,
+                    best.size() == 1
+                        ? condition
+                        : new RowCondition.All(
+                            List.of(RowCondition.startingWith(it, it.equal()), condition))))
+        .toList();
   }
 
   /**
@@ -73,8 +134,12 @@ final class IndexOrderRule implements PlanRule {
     Set<Integer> decided = new HashSet<>(constant);
     List<PlanNode.SortKey> keys = new ArrayList<>();
     for (PlanNode.SortKey key : sort.keysWithDocId()) {
-      if (!(key.expression() instanceof Expression.Field field) || decided.add(field.index())) {
+      if (!(key.expression().origin() instanceof Expression.Field origin
+          && decided.contains(origin.index()))) {
         keys.add(key);
+      }
+      if (key.expression() instanceof Expression.Field field) {
+        decided.add(field.index());
       }
     }
     return keys;

@@ -1,17 +1,9 @@
 package io.defradb.query.rule;
 
-import io.defradb.document.DateTimes;
-import io.defradb.document.FieldKind;
-import io.defradb.document.Value;
-import io.defradb.error.DefraException;
-import io.defradb.query.plan.Expression;
+import io.defradb.db.ValueRange;
 import io.defradb.query.plan.PlanNode;
-import io.defradb.query.plan.RowCondition;
-import io.defradb.request.Filter.Condition;
 import io.defradb.schema.CollectionVersion;
-import java.util.HashMap;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * A query optimizer rule that replaces a collection scan with a point read when the filter requires
@@ -24,42 +16,14 @@ final class KeyRule implements PlanRule {
         && filter.source() instanceof PlanNode.Scan scan
         && scan.collection().identity().hasKey()
         && !scan.isDeletedShown()) {
-      Map<String, Value> key = required(scan.collection(), filter.condition());
-      key.keySet().retainAll(scan.collection().identity().key());
-      if (scan.collection().identity().isKey(key.keySet())) {
+      CollectionVersion collection = scan.collection();
+      List<Integer> fields = collection.identity().key().stream().map(collection::indexOf).toList();
+      List<ValueRange> ranges = new FilterRanges(filter.condition()).ofOrder(collection, fields, 1);
+      if (ranges.size() == 1 && ranges.get(0).isWholeKey()) {
         return new PlanNode.Filter(
-            new PlanNode.KeyLookup(scan.collection(), key), filter.condition());
+            new PlanNode.KeyLookup(collection, ranges.get(0).equalByName()), filter.condition());
       }
     }
     return node;
-  }
-
-  private static Map<String, Value> required(CollectionVersion collection, RowCondition condition) {
-    Map<String, Value> values = new HashMap<>();
-    for (RowCondition part : Conjunction.parts(condition)) {
-      if (part instanceof RowCondition.OnValue value
-          && value.expression() instanceof Expression.Field field
-          && field.index() >= 0
-          && value.path().isEmpty()) {
-        Condition.Compare equal = Conjunction.demanded(value.written(), "_eq");
-        Value stored = equal == null ? null : asStored(field.valueKind(), equal.operand());
-        if (stored != null) {
-          values.put(collection.fields().get(field.index()).name(), stored);
-        }
-      }
-    }
-    return values;
-  }
-
-  /** Returns null for an operand of another type, which a filter by {@code _alias} can have. */
-  private static @Nullable Value asStored(FieldKind kind, Value operand) {
-    if (kind == FieldKind.DATE_TIME && operand instanceof Value.Text time) {
-      try {
-        return new Value.Text(DateTimes.canonical(time.value()));
-      } catch (DefraException notATime) {
-        return null;
-      }
-    }
-    return IndexEqualityRule.isEntry(kind, operand) ? operand : null;
   }
 }

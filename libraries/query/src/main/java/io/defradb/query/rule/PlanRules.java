@@ -1,16 +1,17 @@
 package io.defradb.query.rule;
 
 import io.defradb.query.plan.PlanNode;
+import io.defradb.query.plan.RowSelection;
 import java.util.List;
 
 /**
- * The rule-based query optimizer, which applies all rewrite rules in turn to every node of a query
- * plan, from the leaves up.
+ * The rule-based query optimizer. It applies the rules for single nodes from the leaves up. The
+ * rules for joins and groups then add plans that are completed with values from the running query.
  */
 public final class PlanRules {
-  private static final List<PlanRule> ALL =
+  private static final PlanRule DOC_IDS = new DocIdRule();
+  private static final List<PlanRule> OTHERS =
       List.of(
-          new DocIdRule(),
           new KeyRule(),
           new IndexEqualityRule(),
           new IndexRangeRule(),
@@ -20,51 +21,41 @@ public final class PlanRules {
   private PlanRules() {}
 
   public static PlanNode rewrite(PlanNode node) {
-    PlanNode rewritten = withRewrittenSource(node);
-    for (PlanRule rule : ALL) {
+    RowSelection selection = RowSelection.of(node);
+    PlanNode rewritten = rewrite(node, DOC_IDS);
+    return selection.input() instanceof PlanNode.Related related
+        ? RelatedRangeRule.apply(related.relation(), selection, rewritten)
+        : SemiJoinRule.apply(selection, rewritten);
+  }
+
+  private static PlanNode rewrite(PlanNode node, PlanRule first) {
+    PlanNode rewritten = first.apply(withRewrittenSource(node, first));
+    for (PlanRule rule : OTHERS) {
       rewritten = rule.apply(rewritten);
     }
     return rewritten;
   }
 
-  private static PlanNode withRewrittenSource(PlanNode node) {
-    return switch (node.kind()) {
-      case SCAN,
-          DOC_ID_LOOKUP,
-          INDEX_LOOKUP,
-          KEY_LOOKUP,
-          INDEX_RANGE,
-          ORDERED_RANGE,
-          AS_OF,
-          VIEW,
-          KEPT_VIEW,
-          RELATED,
-          GROUP_MEMBERS,
-          DEALT,
-          COMMIT_SCAN,
-          DOCUMENT_COMMITS ->
-          node;
-      case FILTER -> {
-        PlanNode.Filter filter = (PlanNode.Filter) node;
-        yield new PlanNode.Filter(rewrite(filter.source()), filter.condition());
-      }
-      case SORT -> {
-        PlanNode.Sort sort = (PlanNode.Sort) node;
-        yield new PlanNode.Sort(rewrite(sort.source()), sort.keys(), sort.rowsWanted());
-      }
-      case LIMIT -> {
-        PlanNode.Limit limit = (PlanNode.Limit) node;
-        yield new PlanNode.Limit(rewrite(limit.source()), limit.offset(), limit.limit());
-      }
-      case GROUP -> {
-        PlanNode.Group group = (PlanNode.Group) node;
-        yield new PlanNode.Group(
-            rewrite(group.source()),
-            group.keys(),
-            group.isMembersKept(),
-            group.running(),
-            group.groupSelections());
-      }
-    };
+  /**
+   * Rewrites one side of a join. The caller has not named its DocIDs, so none is reported as denied
+   * or missed.
+   */
+  static PlanNode rewriteJoined(RowSelection selection) {
+    return rewrite(selection.plan(), node -> node);
+  }
+
+  private static PlanNode withRewrittenSource(PlanNode node, PlanRule first) {
+    if (node instanceof PlanNode.Filter filter) {
+      return new PlanNode.Filter(rewrite(filter.source(), first), filter.condition());
+    }
+    if (node instanceof PlanNode.Sort sort) {
+      return new PlanNode.Sort(rewrite(sort.source(), first), sort.keys(), sort.rowsWanted());
+    }
+    if (node instanceof PlanNode.Limit limit) {
+      return new PlanNode.Limit(rewrite(limit.source(), first), limit.offset(), limit.limit());
+    }
+    return node instanceof PlanNode.Group group
+        ? GroupHeadsRule.apply(RowSelection.of(group.source()), group.over(rewrite(group.source())))
+        : node;
   }
 }

@@ -21,9 +21,8 @@ final class TopRowsRule implements PlanRule {
   private static PlanNode first(long wanted, PlanNode rows) {
     if (rows instanceof PlanNode.OrderedRange ordered) {
       return new PlanNode.OrderedRange(
-          ordered.range(),
-          ordered.descending(),
-          ordered.condition(),
+          ordered.collection(),
+          ordered.parts(),
           ordered.alternatives(),
           top(wanted, ordered.sort()));
     }

@@ -1,7 +1,7 @@
 package io.defradb.benchmarks.node;
 
 import java.io.IOException;
-import java.util.stream.Collectors;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /** Numbered records with five fields, as a sink sends them. */
@@ -21,21 +21,27 @@ final class IngestedPeople {
 
   /** Creates the documents with the numbers below {@code end}. The numbers are also the offsets. */
   static void ingest(HttpConnection node, String collection, int from, int end) throws IOException {
-    String head =
-        "{\"position\":{\"sink\":\"s\",\"clusterId\":\"c\",\"topic\":\"t\",\"topicId\":\"t\",\"partition\":0},\"digest\":\"d\",\"operations\":[";
+
     String operation = "{\"op\":\"upsert\",\"collection\":\"" + collection + "\",\"offset\":";
     for (int first = from; first < end; first += BATCH) {
       int count = Math.min(BATCH, end - first);
-      String batch =
+      create(
+          node,
           IntStream.range(first, first + count)
               .mapToObj(
                   n ->
                       operation + n + ",\"key\":{" + key(n) + "},\"document\":{" + values(n) + "}}")
-              .collect(Collectors.joining(",", head, "]}"));
-      String response = node.request("POST", "/ingest", batch);
-      if (response.split("\"created\"", -1).length != count + 1) {
-        throw new IOException("not all records were stored: " + response);
-      }
+              .toList());
+    }
+  }
+
+  /** Ingests operations, each of which must create a document. */
+  static void create(HttpConnection node, List<String> operations) throws IOException {
+    String head =
+        "{\"position\":{\"sink\":\"s\",\"clusterId\":\"c\",\"topic\":\"t\",\"topicId\":\"t\",\"partition\":0},\"digest\":\"d\",\"operations\":[";
+    String response = node.request("POST", "/ingest", head + String.join(",", operations) + "]}");
+    if (response.split("\"created\"", -1).length != operations.size() + 1) {
+      throw new IOException("not all records were stored: " + response);
     }
   }
 

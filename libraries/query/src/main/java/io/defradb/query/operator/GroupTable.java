@@ -1,0 +1,123 @@
+package io.defradb.query.operator;
+
+import io.defradb.document.FieldKind;
+import io.defradb.document.Value;
+import io.defradb.query.filter.ValueOrder;
+import io.defradb.query.plan.Expression;
+import io.defradb.query.plan.PlanNode;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The groups of one operator by their keys, with what each group keeps of its members. */
+final class GroupTable implements AutoCloseable {
+  /** The approximate memory of a collector without its rows. */
+  private static final int COLLECTOR_BYTES = 96;
+
+  private final List<Expression> keys;
+  private final List<PlanNode.MemberUse> uses;
+  private final ExecutionContext executionContext;
+  private final Map<Object, Group> byKey = new LinkedHashMap<>();
+
+  /** A group that receives members. */
+  static final class Group {
+    final GroupRow row;
+    final List<MemberCollector> collectors;
+
+    /** The position of its first row if the rows of the source and the deciding rows alternate. */
+    long position;
+
+    /** Its first row among the deciding rows, if these are sorted. */
+    RowComparator.@Nullable Entry first;
+
+    private Group(GroupRow row, List<MemberCollector> collectors, long position) {
+      this.row = row;
+      this.collectors = collectors;
+      this.position = position;
+    }
+
+    Row finish() {
+      collectors.forEach(MemberCollector::finish);
+      return row;
+    }
+  }
+
+  GroupTable(
+      List<Expression> keys, List<PlanNode.MemberUse> uses, ExecutionContext executionContext) {
+    this.keys = keys;
+    this.uses = uses;
+    this.executionContext = executionContext;
+  }
+
+  /** Returns the group of a row. A new group gets the given position. */
+  Group of(Row row, long position) {
+    Object key = key(row.member());
+    Group group = byKey.get(key);
+    if (group == null) {
+      var created = new GroupRow(row, keys);
+      group =
+          new Group(
+              created,
+              uses.stream().map(it -> new MemberCollector(created, it, executionContext)).toList(),
+              position);
+      byKey.put(key, group);
+      executionContext.budget().take(created.hold() + collectorBytes());
+    }
+    return group;
+  }
+
+  /** Returns the memory of a group's collectors. The overhead of its row covers the first two. */
+  private long collectorBytes() {
+    return Math.max(0L, uses.size() - 2L) * COLLECTOR_BYTES;
+  }
+
+  Collection<Group> groups() {
+    return byKey.values();
+  }
+
+  /** Returns the finished groups by their positions. */
+  Iterator<Row> rows() {
+    List<Group> groups = new ArrayList<>(byKey.values());
+    groups.sort(Comparator.comparingLong(it -> it.position));
+    return groups.stream().map(Group::finish).iterator();
+  }
+
+  private Object key(Row row) {
+    if (keys.size() == 1) {
+      return keyValue(keys.get(0), row);
+    }
+    var values = new ArrayList<Value>(keys.size());
+    for (Expression key : keys) {
+      values.add(keyValue(key, row));
+    }
+    return values;
+  }
+
+  /**
+   * Returns a key value. Equal keys must be equal records, so negative zero becomes positive zero.
+   */
+  private Value keyValue(Expression key, Row row) {
+    Value value = executionContext.evaluator().evaluate(key, row);
+    if (key.valueKind() == FieldKind.FLOAT64 && value instanceof Value.Float64 number) {
+      return new Value.Float64(number.value() + 0.0);
+    }
+    if (key.valueKind() == FieldKind.FLOAT32 && value instanceof Value.Float32 number) {
+      return new Value.Float32(number.value() + 0.0f);
+    }
+    return ValueOrder.of(key.valueKind()).key(value);
+  }
+
+  @Override
+  public void close() {
+    for (Group group : byKey.values()) {
+      group.collectors.forEach(MemberCollector::close);
+      executionContext.budget().giveBack(group.row.release() + collectorBytes());
+    }
+    byKey.clear();
+  }
+}
