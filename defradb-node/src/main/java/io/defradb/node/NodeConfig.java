@@ -3,6 +3,7 @@ package io.defradb.node;
 import io.defradb.acp.NodeAccess;
 import io.defradb.api.PublicApi;
 import io.defradb.crypto.KeyType;
+import io.defradb.engine.StoreLocation;
 import io.defradb.http.acme.AcmeSettings;
 import io.defradb.http.audit.AuditSettings;
 import io.defradb.http.login.LoginSettings;
@@ -254,9 +255,19 @@ public record NodeConfig(
    * @param directory directory of the data; not used in memory
    * @param isEncrypted whether values are encrypted with the keyring's encryption key, if there is
    *     a keyring
+   * @param cacheBytes the native memory in which data are cached, at least 64 MiB
    */
   public record Store(
-      boolean isInMemory, Path directory, boolean isEncrypted, Durability durability) {}
+      boolean isInMemory,
+      Path directory,
+      boolean isEncrypted,
+      Durability durability,
+      long cacheBytes) {
+    /** Creates settings with the smallest cache. */
+    public Store(boolean isInMemory, Path directory, boolean isEncrypted, Durability durability) {
+      this(isInMemory, directory, isEncrypted, durability, StoreLocation.CACHE_BYTES_MIN);
+    }
+  }
 
   /**
    * Keys and signing.

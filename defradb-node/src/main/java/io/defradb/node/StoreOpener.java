@@ -16,7 +16,8 @@ final class StoreOpener {
   static StoreLocation location(NodeConfig config) {
     return config.store().isInMemory()
         ? StoreLocation.MEMORY
-        : new StoreLocation(config.store().directory(), config.nativeDirectory());
+        : new StoreLocation(
+            config.store().directory(), config.nativeDirectory(), config.store().cacheBytes());
   }
 
   /**

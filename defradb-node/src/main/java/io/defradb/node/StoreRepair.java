@@ -297,6 +297,11 @@ public final class StoreRepair {
       public void progress(String step, long items) {
         observer.progress(step, items);
       }
+
+      @Override
+      public void skippedValues(String type) {
+        observer.skippedValues(type);
+      }
     };
   }
 }

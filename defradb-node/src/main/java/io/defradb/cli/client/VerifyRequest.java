@@ -35,6 +35,8 @@ public final class VerifyRequest {
           return;
         } else if (event.has("error")) {
           throw new CommandException("the check has failed: " + event.path("error").asText());
+        } else if (event.has("skippedValues")) {
+          observer.skippedValues(event.path("skippedValues").asText());
         } else if (event.has("step")) {
           observer.progress(event.path("step").asText(), event.path("items").asLong());
         } else {

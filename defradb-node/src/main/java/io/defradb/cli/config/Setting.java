@@ -171,6 +171,11 @@ public enum Setting {
       "valuelogfilesize",
       1073741824L,
       "Accepted for compatibility"),
+  CACHE_SIZE(
+      "datastore.cache-size",
+      "cache-size",
+      "",
+      "Memory outside the heap for cached data, such as 1GiB; by default a quarter of the heap, and at least 64MiB"),
   DEFAULT_KEY_TYPE(
       "datastore.defaultkeytype",
       "default-key-type",

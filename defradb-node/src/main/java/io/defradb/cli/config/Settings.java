@@ -85,6 +85,7 @@ public final class Settings {
           Setting.TRUSTED_PROXIES,
           Setting.BACKUP_FOLDER,
           Setting.DOCUMENT_TOPICS,
+          Setting.CACHE_SIZE,
           Setting.DURABILITY,
           Setting.KEY_EXCHANGE,
           Setting.MQTT_CA_FILE,

@@ -34,6 +34,16 @@ final class FindingPrinter implements Observer {
     }
   }
 
+  @Override
+  public void skippedValues(String type) {
+    console
+        .err()
+        .println(
+            "The values of "
+                + type
+                + " were not compared with their history, because the type has a lens.");
+  }
+
   long count() {
     return count;
   }

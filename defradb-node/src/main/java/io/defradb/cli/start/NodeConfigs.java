@@ -6,7 +6,9 @@ import io.defradb.cli.config.KeyringSecret;
 import io.defradb.cli.config.Setting;
 import io.defradb.cli.config.Settings;
 import io.defradb.crypto.KeyType;
+import io.defradb.engine.StoreLocation;
 import io.defradb.node.NodeConfig;
+import io.defradb.text.Quantities;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -199,7 +201,15 @@ public final class NodeConfigs {
         settings.isInMemory(),
         settings.root().resolve(settings.text(Setting.DATA_PATH)),
         !settings.isOn(Setting.NO_ENCRYPTION),
-        durability.equals("sync") ? NodeConfig.Durability.SYNC : NodeConfig.Durability.OS);
+        durability.equals("sync") ? NodeConfig.Durability.SYNC : NodeConfig.Durability.OS,
+        cacheBytes(settings));
+  }
+
+  private static long cacheBytes(Settings settings) {
+    String given = settings.text(Setting.CACHE_SIZE);
+    return given.isEmpty()
+        ? Math.max(StoreLocation.CACHE_BYTES_MIN, Runtime.getRuntime().maxMemory() / 4)
+        : Quantities.parseSize(given);
   }
 
   private static NodeConfig.Keys keys(Settings settings) {

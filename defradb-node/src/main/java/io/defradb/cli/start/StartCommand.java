@@ -61,6 +61,7 @@ public final class StartCommand {
           Setting.DEVELOPMENT,
           Setting.DOCUMENT_ACP_TYPE,
           Setting.DOCUMENT_TOPICS,
+          Setting.CACHE_SIZE,
           Setting.DURABILITY,
           Setting.KEY_EXCHANGE,
           Setting.MAX_TXN_RETRIES,

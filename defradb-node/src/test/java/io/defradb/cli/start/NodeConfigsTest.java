@@ -37,7 +37,12 @@ class NodeConfigsTest {
         .isEqualTo(new NodeConfig.Api("127.0.0.1", 9181, List.of(), null, true));
     assertThat(config.store())
         .isEqualTo(
-            new NodeConfig.Store(false, root.resolve("data"), true, NodeConfig.Durability.OS));
+            new NodeConfig.Store(
+                false,
+                root.resolve("data"),
+                true,
+                NodeConfig.Durability.OS,
+                Runtime.getRuntime().maxMemory() / 4));
     NodeConfig.KeyringFolder keyring = config.keys().keyring();
     assertThat(keyring).isEqualTo(new NodeConfig.KeyringFolder(root.resolve("keys"), ""));
     assertThat(config.net().isEnabled()).isTrue();

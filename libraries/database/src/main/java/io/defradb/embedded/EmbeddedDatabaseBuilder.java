@@ -38,6 +38,7 @@ public final class EmbeddedDatabaseBuilder {
   private @Nullable Bytes encryptionKey;
   private @Nullable Identity identity;
   private Durability durability = Durability.OS;
+  private long cacheBytes = StoreLocation.CACHE_BYTES_MIN;
   private boolean isLossAccepted;
   private boolean signsWholeCommits;
 
@@ -120,13 +121,23 @@ public final class EmbeddedDatabaseBuilder {
   }
 
   /**
+   * Sets the native memory in which the folder's data are cached. The default and minimum is 64
+   * MiB.
+   */
+  public EmbeddedDatabaseBuilder cacheBytes(long bytes) {
+    this.cacheBytes = bytes;
+    return this;
+  }
+
+  /**
    * Opens the database. On a full disk it can be read, and written as soon as there is space.
    *
    * @throws DefraException if another process uses the folder, if the encryption key is wrong or
    *     missing, or if the folder contains something else or has lost acknowledged changes
    */
   public EmbeddedDatabase open() {
-    var location = directory == null ? StoreLocation.MEMORY : new StoreLocation(directory, null);
+    var location =
+        directory == null ? StoreLocation.MEMORY : new StoreLocation(directory, null, cacheBytes);
     location.requireUsable();
     Identity signer = identity;
     var settings =

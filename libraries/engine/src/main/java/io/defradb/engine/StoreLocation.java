@@ -3,6 +3,8 @@ package io.defradb.engine;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.upgrade.StoreFormat;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.storage.BootId;
 import io.defradb.storage.ColumnFamily;
@@ -27,13 +29,35 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directory {@code null} = in memory
  * @param nativeDirectory where the native library is unpacked once; {@code null} = at every start
+ * @param cacheBytes the native memory of the store
  */
-public record StoreLocation(@Nullable Path directory, @Nullable Path nativeDirectory) {
+public record StoreLocation(
+    @Nullable Path directory, @Nullable Path nativeDirectory, long cacheBytes) {
+  public static final long CACHE_BYTES_MIN = RocksDbSettings.DEFAULT.cacheBytes();
   public static final StoreLocation MEMORY = new StoreLocation(null, null);
 
   /** The column families of all components, without that of the encryption. */
   public static final List<ColumnFamily> COLUMNS =
       Stream.concat(ColumnFamilies.ALL.stream(), Stream.of(FeedState.COLUMN)).toList();
+
+  /** Throws INVALID_CONFIG if the cache could not even hold the memtables. */
+  public StoreLocation(@Nullable Path directory, @Nullable Path nativeDirectory, long cacheBytes) {
+    if (cacheBytes < CACHE_BYTES_MIN) {
+      throw new DefraException(
+          ErrorCode.INVALID_CONFIG,
+          "the cache of the store must have at least 64MiB",
+          "Bytes",
+          cacheBytes);
+    }
+    this.directory = directory;
+    this.nativeDirectory = nativeDirectory;
+    this.cacheBytes = cacheBytes;
+  }
+
+  /** Specifies a store with the smallest cache. */
+  public StoreLocation(@Nullable Path directory, @Nullable Path nativeDirectory) {
+    this(directory, nativeDirectory, CACHE_BYTES_MIN);
+  }
 
   /**
    * Checks the folder and changes nothing.
@@ -108,6 +132,6 @@ public record StoreLocation(@Nullable Path directory, @Nullable Path nativeDirec
   }
 
   RocksDbSettings settings() {
-    return RocksDbSettings.DEFAULT.withNativeDirectory(nativeDirectory);
+    return RocksDbSettings.DEFAULT.withNativeDirectory(nativeDirectory).withCacheBytes(cacheBytes);
   }
 }

@@ -12,11 +12,11 @@ import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.order.OrderMaintainer;
+import io.defradb.db.parallel.IdleCoreExecutor;
 import io.defradb.db.retention.removal.Removal;
 import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.db.write.BlockFactory;
-import io.defradb.db.write.IdleCoreExecutor;
 import io.defradb.db.write.StoreWriter.WriteSettings;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.ddl.CollectionEditor;
@@ -50,8 +50,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A database whose index orders advance only on request, and whose store counts the reads of
- * documents and can fail.
+ * A database whose index orders advance only when a test or a query requests it, and whose store
+ * counts the reads of documents and can fail.
  */
 final class OrderedNode implements AutoCloseable {
   static final Principal ANN = new Principal("did:key:ann");
@@ -75,8 +75,8 @@ final class OrderedNode implements AutoCloseable {
   private final KeyValueStore store = new ObservedStore();
   private final OrderLimits limits;
   private final GraphqlParser parser = new GraphqlParser();
-  private final RequestRunner optimized = runner(PlanRules::rewrite);
-  private final RequestRunner scanning = runner(UnaryOperator.identity());
+  private RequestRunner optimized = runner(PlanRules::rewrite, QueryLimits.DEFAULT);
+  private final RequestRunner scanning = runner(UnaryOperator.identity(), QueryLimits.DEFAULT);
   private StoreDatabase database;
   private OrderMaintainer maintainer;
   private long reads;
@@ -87,9 +87,9 @@ final class OrderedNode implements AutoCloseable {
     open();
   }
 
-  private static RequestRunner runner(UnaryOperator<PlanNode> rules) {
+  private static RequestRunner runner(UnaryOperator<PlanNode> rules, QueryLimits limits) {
     return new RequestRunner(
-        QueryLimits.DEFAULT,
+        limits,
         new Planner(rules, ViewQueries.NONE, new ReferenceSemantics()),
         RequestExplainer.NONE);
   }
@@ -106,6 +106,22 @@ final class OrderedNode implements AutoCloseable {
     database =
         StoreDatabase.open(store, DatabaseOptions.of(Durability.OS, settings), new EventBus());
     maintainer = new OrderMaintainer(database, store, limits, () -> {});
+    maintainer.serve(database.orders(), maintainer::update);
+  }
+
+  /** Limits the memory of the optimized queries. */
+  void limitMemory(long bytes) {
+    optimized = runner(PlanRules::rewrite, new QueryLimits(bytes, Long.MAX_VALUE));
+  }
+
+  String query(String request) {
+    try (Transaction transaction = begin(true)) {
+      return run(request, transaction, ANN);
+    }
+  }
+
+  StoreDatabase database() {
+    return database;
   }
 
   void restart() {
@@ -200,7 +216,7 @@ final class OrderedNode implements AutoCloseable {
 
   /** Requires the result of a scan, and returns the number of documents that the query read. */
   long check(String request, Transaction transaction, Principal principal) {
-    String expected = run(scanning, request, transaction, principal);
+    String expected = run(scanning, request, NoRanges.in(transaction), principal);
     reads = 0;
     assertThat(run(request, transaction, principal)).as(request).isEqualTo(expected);
     return reads;

@@ -16,6 +16,11 @@ public interface Snapshot extends AutoCloseable {
    */
   Cursor cursor(ColumnFamily columnFamily, KeyRange range, boolean isReverse);
 
+  /** Returns a cursor in key order for many entries that are read once, and so are not cached. */
+  default Cursor scan(ColumnFamily columnFamily, KeyRange range) {
+    return cursor(columnFamily, range, false);
+  }
+
   /** Returns the mask for the digests of blocks in keys and unencrypted values. */
   default DigestMask mask() {
     return DigestMask.NONE;

@@ -54,6 +54,20 @@ final class VerificationStream implements StreamSource, Observer {
     }
   }
 
+  /** Has the form of a step, because earlier clients take every other line for a finding. */
+  @Override
+  public void skippedValues(String type) {
+    send(
+        new JsonWriter()
+            .beginObject()
+            .name("step")
+            .string("types")
+            .name("items")
+            .number(1L)
+            .name("skippedValues")
+            .string(type));
+  }
+
   private void send(JsonWriter line) {
     try {
       if (isClosed || !lines.offer(line.endObject(), STALL_SECONDS_MAX, TimeUnit.SECONDS)) {

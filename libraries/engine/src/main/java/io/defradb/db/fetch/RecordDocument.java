@@ -2,6 +2,7 @@ package io.defradb.db.fetch;
 
 import io.defradb.db.StoredDocument;
 import io.defradb.db.catalog.CatalogState;
+import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.RecordView;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocId;
@@ -12,6 +13,7 @@ import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A read-only document backed by its encoded record from the key-value store, which decodes field
@@ -20,19 +22,23 @@ import java.util.Objects;
 final class RecordDocument implements StoredDocument {
   private final CatalogState catalog;
   private final CollectionVersion collection;
-  private final DocId docId;
+  private final byte[] key;
   private final RecordView record;
+  private @Nullable DocId docId;
 
   RecordDocument(
-      CatalogState catalog, CollectionVersion collection, DocId docId, RecordView record) {
+      CatalogState catalog, CollectionVersion collection, byte[] key, RecordView record) {
     this.catalog = catalog;
     this.collection = collection;
-    this.docId = docId;
+    this.key = key;
     this.record = record;
   }
 
   @Override
   public DocId docId() {
+    if (docId == null) {
+      docId = DocumentKey.docId(key);
+    }
     return docId;
   }
 

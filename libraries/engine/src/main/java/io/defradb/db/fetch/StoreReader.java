@@ -16,6 +16,7 @@ import io.defradb.db.keys.RecordView;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.migrate.Migrations;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.db.parallel.IdleCoreExecutor;
 import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
@@ -49,6 +50,7 @@ public final class StoreReader implements DocumentReader {
   private final TimeTravelReader past;
   private final Migrations migrations;
   private final Transaction transaction;
+  private final IdleCoreExecutor idleCores;
 
   public StoreReader(
       Overlay overlay,
@@ -58,7 +60,9 @@ public final class StoreReader implements DocumentReader {
       Principal principal,
       StoreCommits commits,
       Migrations migrations,
-      Transaction transaction) {
+      Transaction transaction,
+      IdleCoreExecutor idleCores) {
+    this.idleCores = idleCores;
     this.transaction = transaction;
     this.migrations = migrations;
     this.overlay = overlay;
@@ -75,7 +79,7 @@ public final class StoreReader implements DocumentReader {
     byte[] key = DocumentKey.of(catalog.shortId(collection.collectionId()), docId);
     byte[] record = key == null ? null : overlay.get(ColumnFamilies.STATE, key);
     return Optional.ofNullable(
-        record == null ? null : visible(collection, docId, record, isDeletedShown));
+        key == null || record == null ? null : visible(collection, key, record, isDeletedShown));
   }
 
   @Override
@@ -92,16 +96,16 @@ public final class StoreReader implements DocumentReader {
   }
 
   private @Nullable StoredDocument visible(
-      CollectionVersion collection, DocId docId, byte[] record, boolean isDeletedShown) {
+      CollectionVersion collection, byte[] key, byte[] record, boolean isDeletedShown) {
     var view = new RecordView(record);
-    boolean isShown = isDeletedShown || !view.isDeleted();
+    var plain = new RecordDocument(catalog.state(), collection, key, view);
     boolean isAllowed =
         collection.policy() == null
-            || access.isAllowed(principal, DocumentAccess.Permission.READ, collection, docId);
-    if (!isShown || !isAllowed) {
+            || access.isAllowed(
+                principal, DocumentAccess.Permission.READ, collection, plain.docId());
+    if (!isAllowed || (!isDeletedShown && view.isDeleted())) {
       return null;
     }
-    var plain = new RecordDocument(catalog.state(), collection, docId, view);
     StoredDocument document =
         migrations.areFor(collection) ? migrations.migrate(collection, plain, view) : plain;
     return document == null ? null : masked(collection, document);
@@ -121,7 +125,11 @@ public final class StoreReader implements DocumentReader {
         afterDocId == null
             ? DocumentKey.range(shortId)
             : DocumentKey.rangeAfter(shortId, afterDocId);
-    return documents(collection, overlay.cursor(ColumnFamilies.STATE, range), isDeletedShown);
+    Cursor records =
+        overlay.isReadOnly()
+            ? overlay.checked(new ReadAheadCursor(overlay.snapshot(), range, idleCores))
+            : overlay.cursor(ColumnFamilies.STATE, range);
+    return documents(collection, records, isDeletedShown);
   }
 
   DocumentCursor documents(CollectionVersion collection, Cursor entries, boolean isDeletedShown) {
@@ -130,8 +138,7 @@ public final class StoreReader implements DocumentReader {
       public @Nullable StoredDocument next() {
         while (entries.next()) {
           StoredDocument document =
-              visible(
-                  collection, DocumentKey.docId(entries.key()), entries.value(), isDeletedShown);
+              visible(collection, entries.key(), entries.value(), isDeletedShown);
           if (document != null) {
             return document;
           }

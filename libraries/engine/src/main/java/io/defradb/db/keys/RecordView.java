@@ -16,10 +16,11 @@ import java.util.List;
  */
 public final class RecordView {
   private static final int ABSENT = -1;
+  private static final int[] NONE = {};
 
   private final byte[] record;
-  private int[] starts = new int[0];
-  private int[] lengths = new int[0];
+  private int[] starts = NONE;
+  private int[] lengths = NONE;
   private int schemaVersion;
   private int headsAt;
   private boolean isRead;

@@ -41,8 +41,7 @@ final class EntryCollector {
 
   /** Adds all documents of the collection to which the orders belong. */
   void addDocuments(int collection) {
-    try (Cursor documents =
-        snapshot.cursor(ColumnFamilies.STATE, DocumentKey.range(collection), false)) {
+    try (Cursor documents = snapshot.scan(ColumnFamilies.STATE, DocumentKey.range(collection))) {
       while (documents.next()) {
         add(updates, documents.key(), documents.value(), null);
       }

@@ -231,7 +231,11 @@ public final class Overlay implements AutoCloseable {
 
   /** Returns a cursor over the snapshot and own writes. */
   public Cursor cursor(ColumnFamily columnFamily, KeyRange range) {
-    Cursor entries = entries(columnFamily, range);
+    return checked(entries(columnFamily, range));
+  }
+
+  /** Returns a cursor that runs the action of {@link #onRead} before each entry. */
+  public Cursor checked(Cursor entries) {
     return check == null ? entries : new CheckedCursor(entries, check);
   }
 

@@ -323,7 +323,8 @@ final class StoreTransaction implements Transaction {
             principal,
             reader,
             migrations(),
-            this);
+            this,
+            database.settings().blocks().idleCores());
     return principal.hasRoles() ? new RoleCheckedReader(documents, principal.rights()) : documents;
   }
 

@@ -60,6 +60,12 @@ public final class Verifier {
     scan(database, LogKeys.IMAGES, "change images", EntryChecks::image);
     scan(database, ColumnFamilies.STATE, "documents", EntryChecks::document);
     scan(database, ColumnFamilies.INDEX, "index entries", EntryChecks::index);
+    database.inspect(
+        true,
+        view ->
+            view.transaction().catalog().active().stream()
+                .filter(it -> view.catalog().migrated().contains(it.collectionId()))
+                .forEach(it -> observer.skippedValues(it.name())));
   }
 
   private void scan(StoreDatabase database, ColumnFamily column, String step, Check check) {

@@ -5,6 +5,8 @@ import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.SignatureBlock;
 import io.defradb.db.log.EncodedBlock;
+import io.defradb.db.parallel.IdleCoreExecutor;
+import io.defradb.db.parallel.ParallelTask;
 import io.defradb.identity.PublicIdentity;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;

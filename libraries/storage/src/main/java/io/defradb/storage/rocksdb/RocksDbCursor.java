@@ -41,11 +41,13 @@ final class RocksDbCursor implements Cursor {
       org.rocksdb.Snapshot snapshot,
       KeyRange range,
       boolean isReverse,
+      boolean isCached,
       NativeRefCount snapshotLease) {
     byte[] end = range.to();
     this.from = new Slice(range.from());
     this.to = end == null ? null : new Slice(end);
-    this.options = new ReadOptions().setSnapshot(snapshot).setIterateLowerBound(from);
+    this.options =
+        new ReadOptions().setSnapshot(snapshot).setFillCache(isCached).setIterateLowerBound(from);
     if (to != null) {
       options.setIterateUpperBound(to);
     }

@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
  * The settings of the RocksDB store: cache size, memtable size, minimum free disk space and the
  * location of the native library.
  *
- * @param cacheBytes native memory for blocks, indexes and filters
+ * @param cacheBytes native memory for blocks, indexes and filters, and for the memtables, which
+ *     displace these
  * @param memtableBytes memory for writes that are not in a table file yet, of all column families
  * @param reserveBytes minimum free disk space: writes are rejected below it, so that RocksDB can
  *     always complete its work
@@ -24,6 +25,10 @@ public record RocksDbSettings(
 
   public RocksDbSettings withNativeDirectory(@Nullable Path directory) {
     return new RocksDbSettings(cacheBytes, memtableBytes, reserveBytes, directory);
+  }
+
+  public RocksDbSettings withCacheBytes(long bytes) {
+    return new RocksDbSettings(bytes, memtableBytes, reserveBytes, nativeDirectory);
   }
 
   public RocksDbSettings withReserveBytes(long bytes) {

@@ -56,13 +56,23 @@ final class RocksDbSnapshot implements Snapshot {
 
   @Override
   public Cursor cursor(ColumnFamily columnFamily, KeyRange range, boolean isReverse) {
+    return cursor(columnFamily, range, isReverse, true);
+  }
+
+  @Override
+  public Cursor scan(ColumnFamily columnFamily, KeyRange range) {
+    return cursor(columnFamily, range, false, false);
+  }
+
+  private Cursor cursor(
+      ColumnFamily columnFamily, KeyRange range, boolean isReverse, boolean isCached) {
     if (isMissing(columnFamily)) {
       return new MemoryStore().snapshot().cursor(columnFamily, range, isReverse);
     }
     ColumnFamilyHandle family = instance.family(columnFamily);
     lease.acquire();
     try {
-      return new RocksDbCursor(instance, family, snapshot, range, isReverse, lease);
+      return new RocksDbCursor(instance, family, snapshot, range, isReverse, isCached, lease);
     } catch (RuntimeException | Error e) {
       lease.release();
       throw e;

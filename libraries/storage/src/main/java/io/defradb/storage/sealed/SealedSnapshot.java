@@ -22,7 +22,15 @@ record SealedSnapshot(Snapshot snapshot, ValueSealer sealer, DigestMask mask) im
 
   @Override
   public Cursor cursor(ColumnFamily columnFamily, KeyRange range, boolean isReverse) {
-    Cursor cursor = snapshot.cursor(columnFamily, range, isReverse);
+    return decrypting(columnFamily, snapshot.cursor(columnFamily, range, isReverse));
+  }
+
+  @Override
+  public Cursor scan(ColumnFamily columnFamily, KeyRange range) {
+    return decrypting(columnFamily, snapshot.scan(columnFamily, range));
+  }
+
+  private Cursor decrypting(ColumnFamily columnFamily, Cursor cursor) {
     return columnFamily.isSealed() ? new SealedCursor(columnFamily, cursor, sealer) : cursor;
   }
 

@@ -1,4 +1,4 @@
-package io.defradb.db.write;
+package io.defradb.db.parallel;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -11,11 +11,11 @@ import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Splits the independent work items of a document write, such as signing its blocks, between the
- * calling thread and helper threads. Each thread takes the next free item. The owner waits for
- * items in progress, but never for a helper that has not started.
+ * Splits independent work items, such as signing the blocks of a write, between the calling thread
+ * and helper threads. Each thread takes the next free item. The owner waits for items in progress,
+ * but never for a helper that has not started.
  */
-final class ParallelTask<T> implements Runnable {
+public final class ParallelTask<T> implements Runnable {
   private final int size;
   private final IntFunction<T> maker;
   private final AtomicInteger next = new AtomicInteger();
@@ -28,7 +28,7 @@ final class ParallelTask<T> implements Runnable {
    *
    * @param maker creates the item with an index from 0; called on several threads
    */
-  ParallelTask(int size, IntFunction<T> maker) {
+  public ParallelTask(int size, IntFunction<T> maker) {
     this.size = size;
     this.maker = maker;
     this.made = new AtomicReferenceArray<>(size);
@@ -49,8 +49,20 @@ final class ParallelTask<T> implements Runnable {
     }
   }
 
+  public boolean isDone() {
+    return left.getCount() == 0;
+  }
+
+  /** Skips the items that no thread has begun, and waits for the items in progress. */
+  public void cancel() {
+    while (next.getAndIncrement() < size) {
+      left.countDown();
+    }
+    awaitOthers();
+  }
+
   /** Returns all items in order. Throws the exception of an item that failed. */
-  List<T> finish() {
+  public List<T> finish() {
     run();
     awaitOthers();
     Throwable failed = failure.get();
@@ -68,7 +80,8 @@ final class ParallelTask<T> implements Runnable {
   }
 
   /**
-   * Waits for items in progress, which takes microseconds. An interrupt takes effect afterwards.
+   * Waits for items in progress, which takes milliseconds at most. An interrupt takes effect
+   * afterwards.
    */
   private void awaitOthers() {
     boolean isInterrupted = false;

@@ -1,12 +1,14 @@
-package io.defradb.db.write;
+package io.defradb.db.parallel;
 
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs parts of a document write, such as signing its blocks, in parallel on idle CPU cores. If all
- * cores are busy, no other thread is woken, because that would only cost time. Thread-safe.
+ * Runs parts of a document write, such as signing its blocks, and parts of a long scan in parallel
+ * on idle CPU cores. If all cores are busy, no other thread is woken, because that would only cost
+ * time. Thread-safe.
  */
 public final class IdleCoreExecutor {
   /** Runs everything on the calling thread. */
@@ -14,6 +16,7 @@ public final class IdleCoreExecutor {
 
   private final Executor executor;
   private final int cores;
+  private final Semaphore scans;
   private final AtomicInteger working = new AtomicInteger();
 
   /**
@@ -25,6 +28,7 @@ public final class IdleCoreExecutor {
   public IdleCoreExecutor(Executor executor, int cores) {
     this.executor = executor;
     this.cores = cores;
+    this.scans = new Semaphore(cores / 2);
   }
 
   /**
@@ -44,10 +48,32 @@ public final class IdleCoreExecutor {
    * Does the work on this thread, which must be {@link #busy}, and on one more thread if a core is
    * idle.
    */
-  <T> List<T> share(ParallelTask<T> work) {
+  public <T> List<T> share(ParallelTask<T> work) {
     if (working.get() < cores) {
       executor.execute(() -> busy(work));
     }
     return work.finish();
+  }
+
+  /**
+   * Admits a scan that reads ahead, of which there is one for two cores. {@link #release} must
+   * follow.
+   */
+  public boolean reserve() {
+    return scans.tryAcquire();
+  }
+
+  public void release() {
+    scans.release();
+  }
+
+  /** Has another thread run a part of an admitted scan, unless writes need the cores by then. */
+  public void offer(Runnable part) {
+    executor.execute(
+        () -> {
+          if (working.get() < cores - 1) {
+            part.run();
+          }
+        });
   }
 }

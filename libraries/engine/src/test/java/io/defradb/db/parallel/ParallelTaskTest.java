@@ -1,4 +1,4 @@
-package io.defradb.db.write;
+package io.defradb.db.parallel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
