@@ -4,6 +4,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
@@ -17,6 +18,11 @@ import org.rocksdb.Slice;
  * is closed.
  */
 final class RocksDbCursor implements Cursor {
+  private static final int BUFFER_BYTES = 2048;
+
+  /** Receives the entries of a long scan, because native code allocates arrays slowly. */
+  private final byte @Nullable [] buffer;
+
   private final Slice from;
   private final @Nullable Slice to;
   private final ReadOptions options;
@@ -54,6 +60,7 @@ final class RocksDbCursor implements Cursor {
     this.failures = instance.failures();
     this.iterator = instance.database().newIterator(family, options);
     this.isReverse = isReverse;
+    this.buffer = isCached ? null : new byte[BUFFER_BYTES];
     this.snapshotLease = snapshotLease;
   }
 
@@ -97,7 +104,9 @@ final class RocksDbCursor implements Cursor {
     requireEntry();
     byte[] known = key;
     if (known == null) {
-      known = iterator.key();
+      int length = buffer == null ? Integer.MAX_VALUE : iterator.key(buffer);
+      known =
+          buffer != null && length <= BUFFER_BYTES ? Arrays.copyOf(buffer, length) : iterator.key();
       key = known;
     }
     return known;
@@ -106,7 +115,10 @@ final class RocksDbCursor implements Cursor {
   @Override
   public byte[] value() {
     requireEntry();
-    return iterator.value();
+    int length = buffer == null ? Integer.MAX_VALUE : iterator.value(buffer);
+    return buffer != null && length <= BUFFER_BYTES
+        ? Arrays.copyOf(buffer, length)
+        : iterator.value();
   }
 
   private void requireEntry() {

@@ -6,6 +6,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.storage.ColumnFamily;
 import java.security.GeneralSecurityException;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import javax.crypto.Cipher;
@@ -28,12 +29,16 @@ final class ValueSealer {
   private static final byte VERSION = 1;
   private static final int TAG_BYTES = 16;
   private static final int NONCE_BYTES = 12;
+  private static final int CIPHERS = 32;
 
   private final int epoch;
   private final SecretKey key;
   private final IntFunction<SecretKey> keyOfEpoch;
   private final AtomicLong counter = new AtomicLong();
-  private final ThreadLocal<Cipher> cipher = ThreadLocal.withInitial(ValueSealer::newCipher);
+
+  /** A cipher expands each new key, and a scan meets the epochs in any order. */
+  private final ThreadLocal<@Nullable Cipher[]> ciphers =
+      ThreadLocal.withInitial(() -> new Cipher[CIPHERS]);
 
   /**
    * Creates a sealer for one epoch.
@@ -54,7 +59,7 @@ final class ValueSealer {
     sealed[0] = VERSION;
     putVarint(sealed, putVarint(sealed, 1, epoch), count);
     try {
-      Cipher aes = start(Cipher.ENCRYPT_MODE, key, count, columnFamily, storeKey);
+      Cipher aes = start(Cipher.ENCRYPT_MODE, epoch, count, columnFamily, storeKey);
       aes.doFinal(value, 0, value.length, sealed, head);
       return sealed;
     } catch (GeneralSecurityException e) {
@@ -76,8 +81,8 @@ final class ValueSealer {
       throw corrupt(columnFamily, null);
     }
     try {
-      SecretKey sealingKey = sealedEpoch == epoch ? key : keyOfEpoch.apply((int) sealedEpoch);
-      return start(Cipher.DECRYPT_MODE, sealingKey, count, columnFamily, storeKey)
+
+      return start(Cipher.DECRYPT_MODE, (int) sealedEpoch, count, columnFamily, storeKey)
           .doFinal(sealed, at, sealed.length - at);
     } catch (GeneralSecurityException e) {
       throw corrupt(columnFamily, e);
@@ -90,13 +95,16 @@ final class ValueSealer {
   }
 
   private Cipher start(
-      int mode, SecretKey with, long count, ColumnFamily columnFamily, byte[] storeKey)
+      int mode, int keyEpoch, long count, ColumnFamily columnFamily, byte[] storeKey)
       throws GeneralSecurityException {
     byte[] nonce = new byte[NONCE_BYTES];
     for (int i = 0; i < Long.BYTES; i++) {
       nonce[NONCE_BYTES - 1 - i] = (byte) (count >>> 8 * i);
     }
-    Cipher aes = cipher.get();
+    @Nullable Cipher[] own = ciphers.get();
+    Cipher aes = Objects.requireNonNullElseGet(own[keyEpoch % CIPHERS], ValueSealer::newCipher);
+    own[keyEpoch % CIPHERS] = aes;
+    SecretKey with = keyEpoch == epoch ? key : keyOfEpoch.apply(keyEpoch);
     aes.init(mode, with, new GCMParameterSpec(TAG_BYTES * Byte.SIZE, nonce));
     byte[] additional = new byte[1 + storeKey.length];
     additional[0] = (byte) columnFamily.id();
