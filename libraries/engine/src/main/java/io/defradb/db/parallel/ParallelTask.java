@@ -79,10 +79,7 @@ public final class ParallelTask<T> implements Runnable {
     return items;
   }
 
-  /**
-   * Waits for items in progress, which takes milliseconds at most. An interrupt takes effect
-   * afterwards.
-   */
+  /** Waits for items in progress. An interrupt takes effect afterwards. */
   private void awaitOthers() {
     boolean isInterrupted = false;
     while (left.getCount() > 0) {

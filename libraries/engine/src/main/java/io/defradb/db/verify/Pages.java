@@ -10,6 +10,7 @@ import io.defradb.storage.KeyRange;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ public final class Pages {
   private static final long SLEEP_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final Observer observer;
+  private final Predicate<byte[]> share;
   private final double nanosPerByte;
   private long dueNanos = System.nanoTime();
   private long readBytes;
@@ -36,6 +38,12 @@ public final class Pages {
 
   /** {@code bytesPerSecond} is 0 for no limit. */
   public Pages(Observer observer, long bytesPerSecond) {
+    this(observer, bytesPerSecond, key -> true);
+  }
+
+  /** Visits only the share of the entries whose keys pass a test, and counts all entries. */
+  Pages(Observer observer, long bytesPerSecond, Predicate<byte[]> share) {
+    this.share = share;
     this.observer = observer;
     this.nanosPerByte = bytesPerSecond == 0 ? 0 : 1e9 / bytesPerSecond;
   }
@@ -78,8 +86,10 @@ public final class Pages {
         }
         next = KeyGaps.after(entries.key());
         items++;
-        readBytes += next.length;
-        visitor.visit(view, blocks, entries.key(), () -> counted(entries.value()));
+        if (share.test(entries.key())) {
+          readBytes += next.length;
+          visitor.visit(view, blocks, entries.key(), () -> counted(entries.value()));
+        }
       }
     }
     from = next;
