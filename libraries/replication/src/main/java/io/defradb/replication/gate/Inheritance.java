@@ -3,6 +3,7 @@ package io.defradb.replication.gate;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
+import io.defradb.document.FieldKind;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.schema.CollectionVersion;
 import java.nio.charset.StandardCharsets;
@@ -54,15 +55,23 @@ public final class Inheritance {
   }
 
   /**
-   * Returns whether a commit is listed to the device. If the device evicts the collection, it does
-   * not get documents that were only created, of which a predecessor can have sent millions.
+   * Returns whether a commit is listed to the device. It does not get readings that were only
+   * created, of which a predecessor can have sent millions.
    */
   public boolean lists(LogEntry entry) {
     return isOfPredecessor(entry)
-        && writable(entry)
-            .filter(
-                it -> !view.rules.members().evicts(view.peer, it.name()) || !isCreation(it, entry))
-            .isPresent();
+        && LoggedCollection.active(view.transaction, entry)
+            .filter(it -> !hasReadings(it) || !isCreation(it, entry))
+            .isPresent()
+        && writable(entry).isPresent();
+  }
+
+  /** Returns whether the device evicts a collection, or its key contains a time. */
+  private boolean hasReadings(CollectionVersion collection) {
+    return view.rules.members().evicts(view.peer, collection.name())
+        || collection.identity().key().stream()
+            .flatMap(name -> collection.field(name).stream())
+            .anyMatch(field -> collection.valueKind(field) == FieldKind.DATE_TIME);
   }
 
   /** Returns whether the device may fetch a commit. */
