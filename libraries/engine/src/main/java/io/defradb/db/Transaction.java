@@ -142,6 +142,11 @@ public interface Transaction extends AutoCloseable {
   /** Returns the log as of the transaction's snapshot, without its own writes. */
   LogReader log();
 
+  /** Returns the access to the log and the documents by partition and by sender. */
+  default Slices slices() {
+    throw new UnsupportedOperationException("this database has no slices");
+  }
+
   /**
    * Throws if the planned changes exceed the limits of one transaction, so that a long operation
    * fails at its start.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.LocalAccessControl;
 import io.defradb.acp.Principal;
+import io.defradb.db.CountingSnapshot;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.index.DocumentIndexes;
@@ -47,7 +48,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A database whose index orders advance only when a test or a query requests it, and whose store
@@ -250,7 +250,8 @@ final class OrderedNode implements AutoCloseable {
   private final class ObservedStore implements KeyValueStore {
     @Override
     public Snapshot snapshot() {
-      return new CountingSnapshot();
+      return new CountingSnapshot(
+          memory.snapshot(), column -> reads += column.equals(ColumnFamilies.STATE) ? 1 : 0);
     }
 
     @Override
@@ -269,52 +270,6 @@ final class OrderedNode implements AutoCloseable {
     @Override
     public void close() {
       memory.close();
-    }
-  }
-
-  private final class CountingSnapshot implements Snapshot {
-    private final Snapshot snapshot = memory.snapshot();
-
-    private void count(ColumnFamily column) {
-      reads += column.equals(ColumnFamilies.STATE) ? 1 : 0;
-    }
-
-    @Override
-    public byte @Nullable [] get(ColumnFamily column, byte[] key) {
-      count(column);
-      return snapshot.get(column, key);
-    }
-
-    @Override
-    public Cursor cursor(ColumnFamily column, KeyRange range, boolean isReverse) {
-      Cursor cursor = snapshot.cursor(column, range, isReverse);
-      return new Cursor() {
-        @Override
-        public boolean next() {
-          count(column);
-          return cursor.next();
-        }
-
-        @Override
-        public byte[] key() {
-          return cursor.key();
-        }
-
-        @Override
-        public byte[] value() {
-          return cursor.value();
-        }
-
-        @Override
-        public void close() {
-          cursor.close();
-        }
-      };
-    }
-
-    @Override
-    public void close() {
-      snapshot.close();
     }
   }
 }

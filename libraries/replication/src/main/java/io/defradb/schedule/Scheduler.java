@@ -40,8 +40,17 @@ public final class Scheduler implements Executor, AutoCloseable {
 
   /** Creates a task of this node alone. Its exceptions are logged and counted. */
   public Task task(String name, Backoff backoff, Task.Job job) {
+    return task(this, name, backoff, job);
+  }
+
+  /** Creates a task of this node alone that runs in a lane. */
+  public Task task(Workers.Lane lane, String name, Backoff backoff, Task.Job job) {
+    return task(step -> execute(lane.of(workers), step), name, backoff, job);
+  }
+
+  private Task task(Executor steps, String name, Backoff backoff, Task.Job job) {
     failures.register(name);
-    return new Task(this, this, backoff, job, outcome -> report(name, null, outcome));
+    return new Task(this, steps, backoff, job, outcome -> report(name, null, outcome));
   }
 
   /**
@@ -53,7 +62,17 @@ public final class Scheduler implements Executor, AutoCloseable {
 
   /** Creates a task that runs again about {@code period} after each run, whatever its result. */
   public Task periodic(String name, Duration period, Runnable job) {
+    return periodic(this, name, period, job);
+  }
+
+  /** Creates a periodic task that runs in a lane. */
+  public Task periodic(Workers.Lane lane, String name, Duration period, Runnable job) {
+    return periodic(step -> execute(lane.of(workers), step), name, period, job);
+  }
+
+  private Task periodic(Executor steps, String name, Duration period, Runnable job) {
     return task(
+        steps,
         name,
         Backoff.intervals(List.of(period)),
         () -> {
@@ -73,12 +92,16 @@ public final class Scheduler implements Executor, AutoCloseable {
    */
   @Override
   public void execute(Runnable step) {
+    execute(workers, step);
+  }
+
+  private void execute(Executor lane, Runnable step) {
     try {
       if (!isClosed) {
-        workers.execute(step);
+        lane.execute(step);
       }
     } catch (RejectedExecutionException full) {
-      loop.schedule(NO_WORKER, () -> execute(step));
+      loop.schedule(NO_WORKER, () -> execute(lane, step));
     }
   }
 

@@ -7,6 +7,7 @@ import io.defradb.document.Value;
 import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -35,9 +36,18 @@ public interface DocumentFilter {
    * @param kinds of the fields that the predicate may read, from the active version: an image can
    *     have fields that its commit's own version lacks
    * @param predicate of values by name, null for an unset field
+   * @param required for some fields, the only values with which a document can be selected
    */
-  record Test(Map<String, FieldKind> kinds, Predicate<Function<String, Value>> predicate) {
-    boolean matches(CollectionVersion collection, StoredDocument document) {
+  record Test(
+      Map<String, FieldKind> kinds,
+      Predicate<Function<String, Value>> predicate,
+      Map<String, List<Value>> required) {
+    /** Creates a test that defines no partition. */
+    public Test(Map<String, FieldKind> kinds, Predicate<Function<String, Value>> predicate) {
+      this(kinds, predicate, Map.of());
+    }
+
+    public boolean matches(CollectionVersion collection, StoredDocument document) {
       return predicate.test(name -> document.value(collection.indexOf(name)));
     }
 

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.log.LogCursor;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -157,7 +158,10 @@ public final class FeedReader {
       FeedFloors.require(transaction, query.collections(), lastSeq, feedId);
       newestSeq = Math.min(end, log.newestSeq());
       boolean foldsMerges = foldsMerges(transaction);
-      try (LogReader.Entries entries = log.after(readSeq);
+      try (LogCursor entries =
+              hasTransitions
+                  ? SlicedTransactions.after(readSeq, transaction, query.collections(), tests)
+                  : log.after(readSeq);
           EntryImages images = new EntryImages(log)) {
         for (int lookedAt = 0; lookedAt < LOOKED_AT_MAX && !sink.isFull(); lookedAt++) {
           FoldedEntry next = waiting.poll();

@@ -5,6 +5,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
+import io.defradb.db.Slice;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
@@ -206,10 +207,19 @@ public final class SnapshotReader implements AutoCloseable {
               transaction, principal, collection, view, query.deletedAfter(), from);
     }
     DocumentReader documents = transaction.documents(principal);
-    cursor =
-        segment.isOfDeleted()
-            ? documents.deleted(collection, from)
-            : documents.scan(collection, from, false);
+    DocumentFilter.Test test = tests.get(collection.name());
+    if (segment.isOfDeleted()) {
+      cursor = documents.deleted(collection, from);
+    } else if (test == null || test.required().isEmpty()) {
+      cursor = documents.scan(collection, from, false);
+    } else {
+      cursor =
+          new PartitionCursor(
+              transaction.slices(),
+              documents,
+              new Slice.Partition(collection, test.required(), ""),
+              from);
+    }
   }
 
   private void write(StoredDocument document, FeedSink sink) {

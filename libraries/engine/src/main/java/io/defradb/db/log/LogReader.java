@@ -252,7 +252,7 @@ public final class LogReader {
   }
 
   /** Iterates over log entries. */
-  public static final class Entries implements AutoCloseable {
+  public static final class Entries implements LogCursor {
     private final Records records;
     private final long after;
     private @Nullable LogEntry second;
@@ -267,7 +267,7 @@ public final class LogReader {
       return Stream.generate(this::next).takeWhile(Objects::nonNull).map(Objects::requireNonNull);
     }
 
-    /** Returns the next entry, or {@code null} at the end. */
+    @Override
     public @Nullable LogEntry next() {
       LogEntry next = second;
       second = null;

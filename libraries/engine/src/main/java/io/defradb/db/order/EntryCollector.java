@@ -26,13 +26,17 @@ final class EntryCollector {
   private static final int KEY_BYTES = 96;
 
   private final Snapshot snapshot;
-  private final List<OrderUpdate> updates;
+  private final List<OrderUpdate<OrderDefinition>> updates;
   private final int bufferBytes;
   private final Runnable check;
   private final Set<Bytes> buffered = new HashSet<>();
   private long bytes;
 
-  EntryCollector(Snapshot snapshot, List<OrderUpdate> updates, int bufferBytes, Runnable check) {
+  EntryCollector(
+      Snapshot snapshot,
+      List<OrderUpdate<OrderDefinition>> updates,
+      int bufferBytes,
+      Runnable check) {
     this.snapshot = snapshot;
     this.updates = updates;
     this.bufferBytes = bufferBytes;
@@ -52,7 +56,7 @@ final class EntryCollector {
    * Adds the changes after a log entry. Returns false if the log no longer has all that they need.
    */
   boolean addChanges(long since, Catalog catalog) {
-    Map<Integer, List<OrderUpdate>> byCollection =
+    Map<Integer, List<OrderUpdate<OrderDefinition>>> byCollection =
         updates.stream().collect(Collectors.groupingBy(it -> it.definition().collection()));
     var log = new LogReader(snapshot);
 
@@ -61,7 +65,7 @@ final class EntryCollector {
       for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
         check.run();
 
-        for (List<OrderUpdate> orders : byCollection.values()) {
+        for (List<OrderUpdate<OrderDefinition>> orders : byCollection.values()) {
           byte[] key = orders.get(0).definition().changedKey(entry, catalog);
           if (key != null
               && buffered.add(Bytes.wrap(key))
@@ -75,7 +79,10 @@ final class EntryCollector {
   }
 
   private boolean addChange(
-      List<OrderUpdate> orders, byte[] key, LogEntry entry, LogReader.Images images) {
+      List<OrderUpdate<OrderDefinition>> orders,
+      byte[] key,
+      LogEntry entry,
+      LogReader.Images images) {
     Map<String, Bytes> before = null;
     if (entry.op() != LogEntry.Op.CREATE) {
       Optional<LogImage> image = images.find(entry.seq());
@@ -91,12 +98,12 @@ final class EntryCollector {
 
   /** Puts a removal into the same run as the current entry, so that it never hides that entry. */
   private void add(
-      List<OrderUpdate> orders,
+      List<OrderUpdate<OrderDefinition>> orders,
       byte[] key,
       byte @Nullable [] record,
       @Nullable Map<String, Bytes> before) {
     check.run();
-    for (OrderUpdate order : orders) {
+    for (OrderUpdate<OrderDefinition> order : orders) {
       bytes += order.add(order.definition().entry(key, record));
       bytes += order.add(before == null ? null : order.definition().removal(key, before));
     }

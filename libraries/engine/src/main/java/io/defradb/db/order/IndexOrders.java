@@ -31,6 +31,8 @@ public final class IndexOrders {
   private final OrderLimits limits;
   private final Map<String, Tail> tails = new LinkedHashMap<>(16, 0.75f, true);
   private final OrderRequests requests = new OrderRequests();
+  private final PageCache pageCache =
+      new PageCache(Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 32));
 
   /** No snapshot with a later log entry has a document that was removed without a log entry. */
   private volatile long removalSeq = -1;
@@ -93,20 +95,53 @@ public final class IndexOrders {
       tail = extended(Tail.empty(now), new LogReader(pages), overlay, catalog, definition, held);
     }
     tail = tail == null ? null : withOwnWrites(tail, overlay, definition, held);
-    if (tail == null
-        || tail.hasUnsortable()
-        || manifest.runs().stream().anyMatch(Run::hasUnsortable)) {
-      return Optional.empty();
-    }
-    List<SortedEntries> lists = new ArrayList<>();
-    for (Run run : manifest.runs()) {
-      lists.add(new RunReader(pages, run, overlay::check));
-    }
-    lists.add(tail);
-    return Optional.of(new OpenOrder(definition, lists));
+    return Optional.ofNullable(tail == null ? null : lists(pages, manifest, tail, overlay::check))
+        .map(lists -> new OpenOrder(definition, lists));
   }
 
-  private static @Nullable Manifest manifest(Snapshot snapshot, OrderDefinition definition) {
+  /**
+   * Opens an order for a read-only transaction that must not wait. Requests it if it is missing.
+   */
+  @Nullable List<SortedEntries> openNow(
+      Overlay overlay, Catalog catalog, OrderDefinition definition, long now) {
+    Manifest manifest = requested(overlay.snapshot(), definition);
+    Tail tail =
+        manifest == null
+            ? null
+            : committed(overlay, catalog, definition, manifest, now, bytes -> {});
+    return manifest == null || tail == null
+        ? null
+        : lists(overlay.snapshot(), manifest, tail, overlay::check);
+  }
+
+  /** Returns the manifest of an order, or requests the order and returns {@code null}. */
+  @Nullable Manifest requested(Snapshot snapshot, Order order) {
+    Manifest manifest = manifest(snapshot, order);
+    if (manifest == null) {
+      requests.add(order.id());
+    }
+    return manifest;
+  }
+
+  /** Returns a reader for each run, in a list that the caller may extend. */
+  List<SortedEntries> runs(Manifest manifest, Snapshot pages, Runnable check) {
+    List<SortedEntries> lists = new ArrayList<>();
+    manifest.runs().forEach(run -> lists.add(new RunReader(pages, run, pageCache, check)));
+    return lists;
+  }
+
+  /** Returns the runs and the tail, or {@code null} if a document has no position in them. */
+  private @Nullable List<SortedEntries> lists(
+      Snapshot pages, Manifest manifest, Tail tail, Runnable check) {
+    if (tail.hasUnsortable() || manifest.runs().stream().anyMatch(Run::hasUnsortable)) {
+      return null;
+    }
+    List<SortedEntries> lists = runs(manifest, pages, check);
+    lists.add(tail);
+    return lists;
+  }
+
+  private static @Nullable Manifest manifest(Snapshot snapshot, Order definition) {
     return Manifest.decode(snapshot.get(ColumnFamilies.LOCAL, OrderKeys.manifest(definition.id())));
   }
 

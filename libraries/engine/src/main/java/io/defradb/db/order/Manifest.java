@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param runs oldest first
  */
 record Manifest(long seq, List<Run> runs) {
+  static final Manifest EMPTY = new Manifest(0, List.of());
+
   private static final byte VERSION = 1;
   private static final int RUN_BYTES = 3 * Long.BYTES + 1;
 

@@ -25,18 +25,26 @@ import org.jspecify.annotations.Nullable;
  * The fields by which an order sorts a collection. Its {@link #id} consists of all that its entries
  * depend on, so an order stays valid across any change of indexes or schema versions.
  */
-final class OrderDefinition {
+final class OrderDefinition implements Order {
   private record Field(String name, int position, int number, FieldKind kind) {}
 
   private final int collection;
   private final String collectionId;
   private final List<Field> fields = new ArrayList<>();
   private final String id;
+  private final boolean hasDeleted;
 
   OrderDefinition(Catalog catalog, CollectionVersion version, List<Integer> positions) {
+    this(catalog, version, positions, false);
+  }
+
+  /** {@code hasDeleted}: whether deleted documents are listed too, with their last values. */
+  OrderDefinition(
+      Catalog catalog, CollectionVersion version, List<Integer> positions, boolean hasDeleted) {
+    this.hasDeleted = hasDeleted;
     this.collectionId = version.collectionId();
     this.collection = catalog.shortId(collectionId);
-    var text = new StringBuilder().append(collection);
+    var text = new StringBuilder(hasDeleted ? "stored " : "").append(collection);
     for (int position : positions) {
       CollectionField declared = version.fields().get(position);
       var field =
@@ -51,9 +59,7 @@ final class OrderDefinition {
     this.id = text.toString();
   }
 
-  /**
-   * Returns by ID the orders of all declared indexes, and those of keys and links that are in use.
-   */
+  /** Returns by ID the orders of all declared indexes, and the other orders that are in use. */
   static Map<String, OrderDefinition> wanted(Catalog catalog, Predicate<String> isUsed) {
     Map<String, OrderDefinition> wanted = new TreeMap<>();
     for (CollectionVersion version : catalog.active()) {
@@ -66,17 +72,33 @@ final class OrderDefinition {
           wanted.put(definition.id, definition);
         }
       }
+      for (int field : LogOrder.partitionFields(version)) {
+        var definition = new OrderDefinition(catalog, version, List.of(field), true);
+        if (isUsed.test(definition.id)) {
+          wanted.put(definition.id, definition);
+        }
+      }
     }
     return wanted;
   }
 
-  String id() {
+  @Override
+  public String id() {
     return id;
   }
 
   /** Returns the short ID of the collection. */
   int collection() {
     return collection;
+  }
+
+  boolean hasDeleted() {
+    return hasDeleted;
+  }
+
+  /** Encodes a value of the first field. */
+  byte[] first(Value value) {
+    return Entries.component(kind(0), value);
   }
 
   FieldKind kind(int component) {
@@ -98,9 +120,9 @@ final class OrderDefinition {
         : null;
   }
 
-  /** Returns the entry of a stored document, or {@code null} if it is missing or deleted. */
+  /** Returns the entry of a stored document, or {@code null} if it is not listed. */
   byte @Nullable [] entry(byte[] key, byte @Nullable [] record) {
-    if (record == null || RecordView.isDeleted(record)) {
+    if (record == null || (!hasDeleted && RecordView.isDeleted(record))) {
       return null;
     }
     var view = new RecordView(record);

@@ -36,4 +36,9 @@ public record OrderLimits(int documentsMin, int lagMin, int bufferBytes, int pas
             snapshot, ColumnFamilies.STATE, DocumentKey.range(collection), documentsMin)
         >= documentsMin;
   }
+
+  /** Returns the length from which the log gets orders; a shorter log is read whole. */
+  long logMin() {
+    return 16L * lagMin;
+  }
 }

@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +35,15 @@ public final class OrderMaintainer {
   private final KeyValueStore store;
   private final OrderLimits limits;
   private final Runnable check;
+  private final AtomicLong unusedRun = new AtomicLong();
   private OrderRequests requests = new OrderRequests();
   private @Nullable RunStore runs;
   private long generation;
   private long seq;
   private int delayedCalls;
   private boolean isRebuilding;
+  private boolean isLogBehind;
+  private long sampledSeq;
 
   /** The number of documents that were removed since the orders were built, by collection. */
   private final Map<Integer, Long> removed = new ConcurrentHashMap<>();
@@ -81,12 +86,13 @@ public final class OrderMaintainer {
       long now = new LogReader(snapshot).newestSeq();
       if (runs == null
           || isRebuilding
+          || isLogBehind
           || !requested.isEmpty()
           || !uncounted.isEmpty()
           || catalog.generation() != generation
           || now - seq >= limits.lagMin()
           || (now != seq && ++delayedCalls >= DELAY_CALLS)) {
-        RunStore open = runs == null ? new RunStore(store) : runs;
+        RunStore open = runs == null ? new RunStore(store, unusedRun) : runs;
         runs = null; // a failure leaves pages that the next instance deletes
         update(open, requested, catalog, snapshot, now);
         runs = open;
@@ -99,17 +105,37 @@ public final class OrderMaintainer {
 
   private void update(
       RunStore open, Set<String> requested, Catalog catalog, Snapshot snapshot, long now) {
-    Map<String, OrderDefinition> wanted =
-        OrderDefinition.wanted(catalog, id -> requested.contains(id) || open.manifest(id) != null);
-    open.retain(wanted.keySet());
+    Predicate<String> isUsed = id -> requested.contains(id) || open.manifest(id) != null;
+    Map<String, OrderDefinition> wanted = OrderDefinition.wanted(catalog, isUsed);
+    List<LogOrder> ofLog = LogOrderUpkeep.wanted(catalog, isUsed);
+    open.retain(
+        Stream.concat(wanted.keySet().stream(), ofLog.stream().map(LogOrder::id))
+            .collect(Collectors.toSet()));
+    updateDocumentOrders(open, wanted, catalog, snapshot, now);
+    try (Transaction transaction = database.begin(true)) {
+      var upkeep = new LogOrderUpkeep(open, transaction, limits, check);
+      isLogBehind = !upkeep.update(ofLog, isRebuilding);
+      if (!isLogBehind && now - sampledSeq >= limits.logMin()) {
+        sampledSeq = now;
+        upkeep.replaceOutdated(ofLog);
+      }
+    }
+  }
+
+  private void updateDocumentOrders(
+      RunStore open,
+      Map<String, OrderDefinition> wanted,
+      Catalog catalog,
+      Snapshot snapshot,
+      long now) {
     countRemoved(open, wanted.values(), snapshot);
-    Map<Long, List<OrderUpdate>> bySeq = new TreeMap<>();
+    Map<Long, List<OrderUpdate<OrderDefinition>>> bySeq = new TreeMap<>();
     List<OrderDefinition> missing = new ArrayList<>();
     for (OrderDefinition definition : wanted.values()) {
       Manifest manifest = open.manifest(definition.id());
       if (manifest == null) {
         removed.remove(definition.collection());
-        if (limits.isSorted(snapshot, definition.collection())) {
+        if (definition.hasDeleted() || limits.isSorted(snapshot, definition.collection())) {
           missing.add(definition);
         }
       } else if (manifest.seq() > now
@@ -120,7 +146,7 @@ public final class OrderMaintainer {
       } else if (manifest.seq() < now) {
         bySeq
             .computeIfAbsent(manifest.seq(), any -> new ArrayList<>())
-            .add(new OrderUpdate(open, definition, manifest.runs(), check));
+            .add(new OrderUpdate<>(open, definition, manifest.runs(), check));
       }
     }
     bySeq.forEach(
@@ -133,7 +159,7 @@ public final class OrderMaintainer {
           }
         });
     missing.stream()
-        .map(definition -> new OrderUpdate(open, definition, List.of(), check))
+        .map(definition -> new OrderUpdate<>(open, definition, List.of(), check))
         .collect(Collectors.groupingBy(update -> update.definition().collection()))
         .forEach(
             (collection, updates) -> {
@@ -186,7 +212,7 @@ public final class OrderMaintainer {
     isRebuilding = false;
   }
 
-  private EntryCollector collector(Snapshot snapshot, List<OrderUpdate> updates) {
+  private EntryCollector collector(Snapshot snapshot, List<OrderUpdate<OrderDefinition>> updates) {
     return new EntryCollector(snapshot, updates, limits.bufferBytes(), check);
   }
 

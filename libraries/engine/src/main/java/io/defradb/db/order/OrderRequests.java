@@ -19,6 +19,7 @@ final class OrderRequests {
   private static final int STEP_MILLIS = 20;
 
   private final Set<String> orderIds = new HashSet<>();
+
   private CountDownLatch nextUpdate = new CountDownLatch(1);
   private volatile @Nullable Source source;
   private volatile boolean isFailing;
@@ -54,7 +55,8 @@ final class OrderRequests {
     return null;
   }
 
-  private synchronized CountDownLatch add(String orderId) {
+  /** Requests an order without waiting for it. */
+  synchronized CountDownLatch add(String orderId) {
     orderIds.add(orderId);
     return nextUpdate;
   }

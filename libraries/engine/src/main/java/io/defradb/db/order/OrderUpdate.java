@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * Adds runs to one order and merges them. Queries see nothing of it before {@link #publish}. Not
  * thread-safe.
  */
-final class OrderUpdate {
+final class OrderUpdate<T extends Order> {
   /** A run is merged with all newer runs when these are this many times as large. */
   private static final int GROWTH = 3;
 
@@ -17,7 +17,7 @@ final class OrderUpdate {
   private static final int ENTRIES_PER_REMOVAL = 16;
 
   private final RunStore store;
-  private final OrderDefinition definition;
+  private final T definition;
   private final Runnable check;
   private final List<Run> published;
   private final List<Run> runs;
@@ -29,7 +29,7 @@ final class OrderUpdate {
    * @param published the runs to continue; empty to replace the order
    * @param check throws to cancel
    */
-  OrderUpdate(RunStore store, OrderDefinition definition, List<Run> published, Runnable check) {
+  OrderUpdate(RunStore store, T definition, List<Run> published, Runnable check) {
     this.store = store;
     this.definition = definition;
     this.published = published;
@@ -37,7 +37,7 @@ final class OrderUpdate {
     this.check = check;
   }
 
-  OrderDefinition definition() {
+  T definition() {
     return definition;
   }
 
@@ -99,7 +99,7 @@ final class OrderUpdate {
     RunWriter writer = store.newRun();
     try (Snapshot snapshot = store.snapshot()) {
       List<SortedEntries> lists = new ArrayList<>();
-      merged.forEach(run -> lists.add(new RunReader(snapshot, run, check)));
+      merged.forEach(run -> lists.add(new RunReader(snapshot, run, PageCache.NONE, check)));
       var entries = new MergedEntries(lists, Entries.EMPTY, Entries.after(Entries.EMPTY), false);
       for (byte[] entry = entries.nextOrRemoval(); entry != null; entry = entries.nextOrRemoval()) {
         if (first > 0 || !Entries.isRemoval(entry)) {

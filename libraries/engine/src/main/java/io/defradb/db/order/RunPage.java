@@ -43,4 +43,8 @@ final class RunPage implements SortedEntries {
     int start = at == 0 ? (stored.getInt(0) + 1) * Integer.BYTES : stored.getInt(at);
     return Arrays.copyOfRange(stored.array(), start, stored.getInt(at + Integer.BYTES));
   }
+
+  int bytes() {
+    return stored.capacity();
+  }
 }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 final class RunReader implements SortedEntries {
   private final Snapshot snapshot;
   private final Run run;
+  private final PageCache cache;
   private final Runnable check;
   private final RunPage[] pages;
   private final long[] numbers;
@@ -22,7 +23,8 @@ final class RunReader implements SortedEntries {
    *
    * @param check runs before a page is read, and throws to cancel
    */
-  RunReader(Snapshot snapshot, Run run, Runnable check) {
+  RunReader(Snapshot snapshot, Run run, PageCache cache, Runnable check) {
+    this.cache = cache;
     this.snapshot = snapshot;
     this.run = run;
     this.check = check;
@@ -52,15 +54,25 @@ final class RunReader implements SortedEntries {
 
   private RunPage page(int level, long number) {
     if (numbers[level] != number) {
-      check.run();
-      byte[] stored = snapshot.get(ColumnFamilies.LOCAL, OrderKeys.page(run.id(), level, number));
+      pages[level] = load(new PageCache.Key(run.id(), level, number));
+      numbers[level] = number;
+    }
+    return pages[level];
+  }
+
+  private RunPage load(PageCache.Key key) {
+    check.run();
+    RunPage page = cache.get(key);
+    if (page == null) {
+      byte[] stored =
+          snapshot.get(ColumnFamilies.LOCAL, OrderKeys.page(run.id(), key.level(), key.number()));
       if (stored == null) {
         throw new DefraException(
             ErrorCode.CORRUPT, "a page of an index is missing", "Run", run.id());
       }
-      pages[level] = new RunPage(stored);
-      numbers[level] = number;
+      page = new RunPage(stored);
+      cache.put(key, page);
     }
-    return pages[level];
+    return page;
   }
 }

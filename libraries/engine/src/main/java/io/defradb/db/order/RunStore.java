@@ -10,9 +10,11 @@ import io.defradb.storage.WriteBatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +28,16 @@ final class RunStore {
 
   private final KeyValueStore store;
   private final Map<String, Manifest> manifests = new TreeMap<>();
-  private long nextRun;
+  private final AtomicLong unusedRun;
 
-  /** Reads the manifests, and deletes the pages that interrupted work has left. */
-  RunStore(KeyValueStore store) {
+  /**
+   * Reads the manifests, and deletes the pages that interrupted work has left.
+   *
+   * @param unusedRun the least ID that no earlier instance has given to a run
+   */
+  RunStore(KeyValueStore store, AtomicLong unusedRun) {
+    this.unusedRun = unusedRun;
+    long nextRun = 0;
     this.store = store;
     var batch = new WriteBatch();
     try (Snapshot snapshot = store.snapshot();
@@ -51,6 +59,7 @@ final class RunStore {
       }
       deleteUnlisted(snapshot, nextRun, Long.MAX_VALUE, batch);
     }
+    unusedRun.accumulateAndGet(nextRun, Math::max);
     write(batch, List.of());
   }
 
@@ -70,7 +79,7 @@ final class RunStore {
   }
 
   RunWriter newRun() {
-    return new RunWriter(store, nextRun++);
+    return new RunWriter(store, unusedRun.getAndIncrement());
   }
 
   Snapshot snapshot() {
@@ -85,6 +94,17 @@ final class RunStore {
     write(
         new WriteBatch().put(ColumnFamilies.LOCAL, OrderKeys.manifest(orderId), manifest.encode()),
         unused);
+  }
+
+  /** Lets an order take the place of another order, whose runs are deleted. */
+  void rename(String orderId, String replacedId) {
+    Manifest manifest = Objects.requireNonNull(manifests.remove(orderId));
+    Manifest replaced = manifests.put(replacedId, manifest);
+    write(
+        new WriteBatch()
+            .delete(ColumnFamilies.LOCAL, OrderKeys.manifest(orderId))
+            .put(ColumnFamilies.LOCAL, OrderKeys.manifest(replacedId), manifest.encode()),
+        replaced == null ? List.of() : replaced.runs());
   }
 
   /** Deletes all other orders. */

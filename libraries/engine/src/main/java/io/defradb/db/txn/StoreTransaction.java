@@ -17,6 +17,7 @@ import io.defradb.db.DocumentWriter;
 import io.defradb.db.ExternalAccess;
 import io.defradb.db.LocalState;
 import io.defradb.db.ReadListener;
+import io.defradb.db.Slices;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnloggedRights;
@@ -42,6 +43,7 @@ import io.defradb.db.log.Origin;
 import io.defradb.db.log.RelationshipChange;
 import io.defradb.db.merge.StoreMerger;
 import io.defradb.db.migrate.Migrations;
+import io.defradb.db.order.StoreSlices;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.db.retention.marker.Markers;
 import io.defradb.db.retention.policy.UniqueIndexRule;
@@ -82,6 +84,7 @@ final class StoreTransaction implements Transaction {
   private final DocumentAccess access;
   private final ExternalAccess.@Nullable Session session;
   private final ApplyContext target;
+  private @Nullable Slices slices;
   private @Nullable DiscardListener discardListener;
   private @Nullable RightsStore rights;
   private @Nullable TransactionReads reads;
@@ -192,6 +195,14 @@ final class StoreTransaction implements Transaction {
   @Override
   public void waiting() {
     overlay.waiting();
+  }
+
+  @Override
+  public Slices slices() {
+    if (slices == null) {
+      slices = new StoreSlices(this, overlay, database.orders(), migrations()::areFor);
+    }
+    return slices;
   }
 
   @Override

@@ -1,8 +1,12 @@
 package io.defradb.fleet.rollout;
 
+import io.defradb.db.Slice;
+import io.defradb.db.feed.DocumentFilter;
 import io.defradb.fleet.description.Flow;
 import io.defradb.fleet.description.Layout;
+import io.defradb.schema.CollectionVersion;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -16,6 +20,22 @@ final class FlowWarnings {
 
   static List<String> of(Layout layout) {
     return Stream.concat(groups(layout), placeholders(layout)).toList();
+  }
+
+  /** Names the cost of a filter that differs between devices, and defines no partition. */
+  static Optional<String> ofCost(
+      Flow flow, CollectionVersion collection, DocumentFilter.Test filter) {
+    return flow.kind() != Flow.Kind.DOWN
+            || flow.filter().operands().isEmpty()
+            || filter.required().keySet().stream()
+                .anyMatch(it -> Slice.Partition.canUse(collection, collection.indexOf(it)))
+        ? Optional.empty()
+        : Optional.of(
+            "The filter of "
+                + flow.collection()
+                + " for the role "
+                + flow.role()
+                + " defines no partition. A hub tests each change for each device, and reads the whole collection for each join and check. Add a condition such as site = ${label.site} on a String, ID or Int field.");
   }
 
   private static Stream<String> groups(Layout layout) {

@@ -5,6 +5,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.identity.InitialCounters;
 import io.defradb.ddl.SchemaImport;
 import io.defradb.engine.DatabaseEngine;
@@ -34,6 +35,7 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -134,7 +136,7 @@ public record Rollout(Database database, boolean movesDocuments) {
       }
 
       Description next = Description.decode(new Description(number, layout, after).encode());
-      tryOnNewMember(next);
+      warnings.addAll(tryOnNewMember(next));
       steps.addAll(install(database, transaction, next, caller).notes());
       return new Prepared(new Plan(name, number, steps, List.of(), warnings), next);
     }
@@ -194,9 +196,10 @@ public record Rollout(Database database, boolean movesDocuments) {
 
   /**
    * Finds the views, filters and retention rules that are invalid, or that need types which only
-   * this node has.
+   * this node has. Returns the warnings about costly filters.
    */
-  private void tryOnNewMember(Description description) {
+  private List<String> tryOnNewMember(Description description) {
+    Set<String> warnings = new LinkedHashSet<>();
     var settings =
         new EngineSettings(
             StoreLocation.MEMORY,
@@ -218,10 +221,13 @@ public record Rollout(Database database, boolean movesDocuments) {
       install(empty.database(), transaction, description, Principal.NODE);
       Catalog catalog = transaction.catalog();
       for (Flow flow : description.layout().flows()) {
-        checkFilter(catalog, flow.collection(), flow.filter());
+        DocumentFilter.Test test = checkFilter(catalog, flow.collection(), flow.filter());
+        FlowWarnings.ofCost(flow, catalog.requireByName(flow.collection()), test)
+            .ifPresent(warnings::add);
       }
       description.layout().retention().forEach(rule -> checkRetention(catalog, rule));
     }
+    return List.copyOf(warnings);
   }
 
   private static void checkRetention(Catalog catalog, RetentionRule rule) {
@@ -238,9 +244,10 @@ public record Rollout(Database database, boolean movesDocuments) {
             });
   }
 
-  private static void checkFilter(Catalog catalog, String collection, FilterTemplate filter) {
+  private static DocumentFilter.Test checkFilter(
+      Catalog catalog, String collection, FilterTemplate filter) {
     try {
-      new JsonFilters(new GraphqlParser())
+      return new JsonFilters(new GraphqlParser())
           .compileForNode(
               catalog.requireByName(collection),
               JsonTrees.parseLossless(Bytes.utf8(filter.sample()).unsafeArray()),

@@ -24,6 +24,7 @@ import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
+import io.defradb.schedule.Workers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -60,6 +61,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   private final ReportRefresh refresh;
   private final LateContacts lateContacts;
   private final HubVisits visits;
+  private final PartitionIndexes partitions;
   private final AtomicBoolean isActive = new AtomicBoolean();
   private final Task updates;
   private final Task ticks;
@@ -114,15 +116,26 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     acknowledgements = new MemberAcknowledgements(membership, exchange, links);
     refresh = new ReportRefresh(membership, exchange);
     lateContacts = new LateContacts(membership, links);
+    partitions = new PartitionIndexes(links);
     visits = new HubVisits(links.host(), flows, links.scheduler());
     updates =
-        links.scheduler().task("Following the fleet's description", Backoff.LOCAL, this::update);
-    ticks = links.scheduler().periodic("Checking the fleet's connections", TICK, this::tick);
+        links
+            .scheduler()
+            .task(
+                Workers.Lane.REPORTS,
+                "Following the fleet's description",
+                Backoff.LOCAL,
+                this::update);
+    ticks =
+        links
+            .scheduler()
+            .periodic(Workers.Lane.REPORTS, "Checking the fleet's connections", TICK, this::tick);
     var otherGroups = new OtherGroupWrites(links, membership.registry());
     groupChecks =
         links
             .scheduler()
             .periodic(
+                Workers.Lane.REPORTS,
                 "Looking for writes to other groups",
                 TICK,
                 () -> asHub().ifPresent(otherGroups::update));
@@ -281,6 +294,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         .ifPresent(visits::poll);
     asHub.ifPresent(acknowledgements::deliver);
     asHub.ifPresent(refresh::poll);
+    asHub.flatMap(FleetState::description).ifPresent(partitions::prepare);
     if (!updates.isIdle()) { // a change of the schema can take minutes
       publish();
     }

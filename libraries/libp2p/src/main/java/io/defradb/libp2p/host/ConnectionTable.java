@@ -96,6 +96,10 @@ final class ConnectionTable {
     return all;
   }
 
+  int countPeers() {
+    return byPeer.size();
+  }
+
   /**
    * Returns the connections to close so that {@code low} remain: those with the fewest streams
    * first, and none younger than {@code graceNanos} or to a peer that is needed.

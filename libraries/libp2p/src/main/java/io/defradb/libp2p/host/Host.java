@@ -83,6 +83,11 @@ public interface Host extends AutoCloseable {
   /** Returns a snapshot of the open connections. A peer may have more than one. */
   Collection<Connection> connections();
 
+  /** Returns the number of connected peers, without listing them. */
+  default int countPeers() {
+    return connectedPeers().size();
+  }
+
   /** Returns each peer with an open connection once. */
   default List<PeerId> connectedPeers() {
     return connections().stream().map(Connection::remotePeer).distinct().toList();

@@ -250,6 +250,11 @@ public final class NetworkHost implements Host {
   }
 
   @Override
+  public int countPeers() {
+    return table.countPeers();
+  }
+
+  @Override
   public List<Connection> connections(PeerId peer) {
     return List.copyOf(table.of(peer));
   }

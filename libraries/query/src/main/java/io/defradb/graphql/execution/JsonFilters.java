@@ -2,8 +2,10 @@ package io.defradb.graphql.execution;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.db.Catalog;
+import io.defradb.db.ValueRange;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.document.FieldKind;
+import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.GraphqlParser;
@@ -16,6 +18,10 @@ import io.defradb.schema.SchemaFieldKind;
 import io.defradb.v019.json.JsonBody;
 import io.defradb.v019.query.OperandTypes;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Compiles a GraphQL filter given as JSON into a predicate on documents, as used by filtered
@@ -39,7 +45,47 @@ public record JsonFilters(GraphqlParser graphqlParser) {
     }
     Filter parsed =
         graphqlParser.objectFilter(collection.name(), PlainJson.object(filter), catalog);
-    return new DocumentFilter.Test(kinds, FilterTests.of(kinds, parsed, new OperandTypes()));
+    return new DocumentFilter.Test(
+        kinds, FilterTests.of(kinds, parsed, new OperandTypes()), required(kinds, parsed));
+  }
+
+  /** Returns the fields for which a filter lists the allowed values. */
+  private static Map<String, List<Value>> required(Map<String, FieldKind> kinds, Filter filter) {
+    Map<String, List<Value>> required = new TreeMap<>();
+    for (Filter part : filter.conjuncts().toList()) {
+      if (part instanceof Filter.OnField field
+          && field.path().isEmpty()
+          && field.condition() instanceof Filter.Condition.Compare compare) {
+        FieldKind kind = kinds.get(field.name());
+        List<Value> values =
+            compare.operator().equals("_in") && compare.operand() instanceof Value.Items items
+                ? items.values()
+                : compare.operator().equals("_eq")
+                    ? List.of(compare.operand())
+                    : List.of(Value.NULL);
+        if (kind != null
+            && values.stream().allMatch(it -> !it.isNull() && ValueRange.isSortable(kind, it))) {
+          required.putIfAbsent(field.name(), values);
+        }
+      } else if (part instanceof Filter.Or or) {
+        or.parts().stream()
+            .map(it -> required(kinds, it))
+            .reduce(JsonFilters::either)
+            .ifPresent(it -> it.forEach(required::putIfAbsent));
+      }
+    }
+    return required;
+  }
+
+  private static Map<String, List<Value>> either(
+      Map<String, List<Value>> first, Map<String, List<Value>> second) {
+    first.keySet().retainAll(second.keySet());
+    first.replaceAll(
+        (name, values) ->
+            Stream.concat(values.stream(), second.getOrDefault(name, List.of()).stream())
+                .distinct()
+                .toList());
+    return first;
   }
 
   /** Compiles a filter that is given as JSON text. */

@@ -29,6 +29,7 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogImage;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
+import io.defradb.db.order.OrderLimits;
 import io.defradb.db.parallel.IdleCoreExecutor;
 import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
@@ -116,7 +117,7 @@ public final class Replica {
     this.settings =
         new WriteSettings(
             new BlockFactory(signer, IdleCoreExecutor.NONE),
-            new DocumentIndexes(new IndexKeys(null)),
+            new DocumentIndexes(new IndexKeys(null), new OrderLimits(256, 1, 100_000, 64)),
             random,
             protection == null
                 ? AccessControl.OPEN

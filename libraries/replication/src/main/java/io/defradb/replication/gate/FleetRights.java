@@ -3,9 +3,12 @@ package io.defradb.replication.gate;
 import io.defradb.acp.DocumentRights;
 import io.defradb.acp.Principal;
 import io.defradb.acp.field.FieldGrants;
+import io.defradb.db.Slice;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.gate.scope.Scope;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,7 +48,23 @@ final class FleetRights extends PeerRights {
                 view.isHub() // it may have been restored
                     || (!granted.isEmpty()
                         && (!isStored(docId)
-                            || earlier.stream().anyMatch(it -> matched(it, docId))))));
+                            || earlier.stream().anyMatch(it -> matched(it, docId)))),
+            slices(earlier)));
+  }
+
+  /** Returns where the offered documents are. A document that has left a filter is amended. */
+  private List<Slice> slices(List<String> earlier) {
+    List<Slice> slices =
+        new ArrayList<>(
+            List.of(new Slice.Amended(collection), new Slice.Sender(view.peer.toString())));
+    slices.addAll(view.slices(collection, List.of(view.isHub() ? Scope.WHOLE : view.scope(id))));
+    earlier.forEach(
+        it ->
+            slices.addAll(
+                view.slices(
+                    collection,
+                    List.of(view.views.scopes().matching(transaction, collection, it)))));
+    return slices;
   }
 
   private boolean matched(String filter, DocId docId) {

@@ -1,5 +1,6 @@
 package io.defradb.replication.gate;
 
+import io.defradb.db.Slice;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
@@ -8,6 +9,8 @@ import io.defradb.multiformats.Sha256;
 import io.defradb.schema.CollectionVersion;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 
 /**
@@ -17,13 +20,25 @@ import java.util.function.Predicate;
  *     the fields that decide
  * @param former selects further documents of which the peer may still have a copy. It receives only
  *     their revocations
+ * @param slices contain all these documents that are stored
  */
 public record Offer(
     CollectionVersion collection,
     String selection,
     Predicate<DocId> documents,
-    Predicate<DocId> former) {
+    Predicate<DocId> former,
+    List<Slice> slices) {
   private static final int HASH_BYTES = 12;
+
+  /** Creates an offer of documents that can be anywhere in the collection. */
+  Offer(CollectionVersion collection, String selection, Predicate<DocId> documents) {
+    this(
+        collection,
+        selection,
+        documents,
+        docId -> false,
+        List.of(new Slice.Partition(collection, Map.of(), "")));
+  }
 
   /** Returns a hash that changes if other documents could be selected. */
   public static Bytes hash(Collection<Offer> offers) {

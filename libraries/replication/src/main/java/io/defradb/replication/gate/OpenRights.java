@@ -24,9 +24,7 @@ final class OpenRights extends PeerRights {
     PushedDocuments pushed = view.pushed();
     return pushed
         .describeTrust(id)
-        .map(
-            trust ->
-                new Offer(collection, trust, docId -> pushed.contains(id, docId), docId -> false));
+        .map(trust -> new Offer(collection, trust, docId -> pushed.contains(id, docId)));
   }
 
   @Override

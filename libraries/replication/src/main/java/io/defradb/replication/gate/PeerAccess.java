@@ -2,12 +2,16 @@ package io.defradb.replication.gate;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.schedule.Workers;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -15,12 +19,23 @@ import org.jspecify.annotations.Nullable;
 public final class PeerAccess {
   private final Gate gate;
   private final PeerId peer;
+  private final Executor workers;
   private final @Nullable Connection connection;
 
   PeerAccess(Gate gate, PeerId peer, @Nullable Connection connection) {
+    this(gate, peer, connection, gate.workers());
+  }
+
+  private PeerAccess(Gate gate, PeerId peer, @Nullable Connection connection, Executor workers) {
+    this.workers = workers;
     this.gate = gate;
     this.peer = peer;
     this.connection = connection;
+  }
+
+  /** Returns this access for reads that may be long, of which only a few run at a time. */
+  public PeerAccess catchingUp() {
+    return new PeerAccess(gate, peer, connection, Workers.Lane.CATCH_UPS.of(gate.workers()));
   }
 
   public PeerId peer() {
@@ -76,11 +91,17 @@ public final class PeerAccess {
     return CompletableFuture.completedFuture(gate.database())
         .thenApplyAsync(
             database -> database.read(transaction -> task.apply(view(transaction, identity))),
-            gate.workers());
+            workers);
   }
 
-  /** Returns the peer's view on a transaction of the caller. */
+  /**
+   * Returns the peer's view on a transaction of the caller. Throws PEER_CLOSED if the peer is gone,
+   * which ends the work for it.
+   */
   public PeerView view(Transaction transaction, @Nullable Principal identity) {
+    if (connection != null && !connection.isOpen()) {
+      throw new DefraException(ErrorCode.PEER_CLOSED, "the peer has disconnected");
+    }
     return gate.views().of(transaction, peer, identity);
   }
 }

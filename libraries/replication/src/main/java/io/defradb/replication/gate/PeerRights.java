@@ -74,8 +74,7 @@ public abstract sealed class PeerRights permits OpenRights, FleetRights {
         new Offer(
             collection,
             offer.map(Offer::selection).orElse("") + "*",
-            offered.or(copies::contains),
-            docId -> false));
+            offered.or(copies::contains)));
   }
 
   /** Returns whether the peer may learn all rights of a document, and not only revocations. */

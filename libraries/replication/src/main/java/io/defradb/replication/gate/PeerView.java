@@ -9,12 +9,14 @@ import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.Catalog;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
+import io.defradb.db.Slice;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.ddl.SchemaOffer;
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
@@ -29,10 +31,12 @@ import io.defradb.replication.gate.scope.Scope;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -143,6 +147,35 @@ public abstract sealed class PeerView permits OpenView, FleetView {
               + " from the peer's URL");
     }
     return SchemaOffer.select(transaction.catalog().all(), names, this::isExchanged);
+  }
+
+  /** Returns the slices that contain the documents which are in all of some scopes. */
+  public List<Slice> slices(CollectionVersion collection, List<Scope> scopes) {
+    Map<String, List<Value>> required = new TreeMap<>();
+    scopes.forEach(scope -> scope.required().forEach(required::putIfAbsent));
+    return scopes.stream().anyMatch(Scope.EMPTY::equals)
+        ? List.of()
+        : List.of(new Slice.Partition(collection, required, peer.toString()));
+  }
+
+  /**
+   * Returns the slices with the commits that the peer has delivered or signed, or inherits.
+   *
+   * @param needsSigned whether the identity of a peer outside a fleet must be known for that
+   */
+  public List<Slice> contributions(boolean needsSigned) {
+    lacksIdentity |= needsSigned && identity == null && rules.members().memberDid(peer).isEmpty();
+    Stream<String> inherited =
+        rules.members().predecessors(peer).stream()
+            .flatMap(it -> Stream.of(it.peer().toString(), it.did()));
+    return Stream.concat(
+            Stream.of(
+                peer.toString(), identity().did(), rules.members().memberDid(peer).orElse("")),
+            inherited)
+        .filter(id -> !id.isEmpty())
+        .distinct()
+        .<Slice>map(Slice.Sender::new)
+        .toList();
   }
 
   /** Returns the scope of a filter that the peer has sent. Throws if it does not fit. */

@@ -73,8 +73,8 @@ final class AnnouncingServices implements AutoCloseable {
       Host host, TransportServices transport, Replicators replicators, SubscriberPusher pusher)
       implements ConnectedSubscribers {
     @Override
-    public boolean isEmpty() {
-      return host.connections().isEmpty();
+    public int count() {
+      return host.countPeers();
     }
 
     @Override

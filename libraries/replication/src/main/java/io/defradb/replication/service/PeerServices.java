@@ -22,14 +22,12 @@ import io.defradb.replication.protocol.identity.ClonedPeers;
 import io.defradb.replication.protocol.push.PushLogReceiver;
 import io.defradb.replication.protocol.topic.RequestReplyTopics;
 import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Workers;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -42,7 +40,6 @@ public final class PeerServices implements AutoCloseable {
   private static final Logger LOG = Loggers.get("net");
   private static final Duration FIRST_DIAL_TIMEOUT = Duration.ofSeconds(2);
   private static final int WORKERS_MIN = 2;
-  private static final int TASKS_MAX = 200_000;
 
   private final PeerNetwork network;
   private final LinkServices links;
@@ -82,16 +79,7 @@ public final class PeerServices implements AutoCloseable {
   /** Creates the threads that read and write the store for peers. */
   public static ExecutorService newWorkers() {
     int count = Math.max(WORKERS_MIN, Runtime.getRuntime().availableProcessors());
-    var executor =
-        new ThreadPoolExecutor(
-            count,
-            count,
-            1,
-            TimeUnit.MINUTES,
-            new LinkedBlockingQueue<>(TASKS_MAX),
-            new DaemonThreads("peers"));
-    executor.allowCoreThreadTimeOut(true);
-    return executor;
+    return new Workers(count, DaemonThreads::new);
   }
 
   private void startMaintenance() {

@@ -34,6 +34,7 @@ import io.defradb.replication.protocol.rights.RightsExchange;
 import io.defradb.replication.protocol.rpc.RpcServer;
 import io.defradb.replication.protocol.topic.SubscribedTopics;
 import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Workers;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Set;
@@ -97,7 +98,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     merges =
         new MergeQueue(
             database,
-            workers,
+            Workers.Lane.MERGES.of(workers),
             context.clock(),
             MergeLimits.DEFAULT,
             new NodeAdmissions(
@@ -126,7 +127,9 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     BatchServer.Intake intake = receiver.bundles()::receive;
     batches =
         new BatchServer(
-            isSelective ? received.guardBatches(intake) : intake, database::whenSynced, workers);
+            isSelective ? received.guardBatches(intake) : intake,
+            database::whenSynced,
+            Workers.Lane.MERGES.of(workers));
 
     subscriptions =
         new SubscribedTopics(

@@ -1,7 +1,11 @@
 package io.defradb.replication.testing;
 
+import io.defradb.db.CountingSnapshot;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.log.LogKeys;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
@@ -10,12 +14,15 @@ import io.defradb.storage.memory.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** A disk that keeps a node's data when its process ends. It can be full, or lose its power. */
 public final class SimulatedDisk {
   private final List<WriteBatch> written = new ArrayList<>();
   private KeyValueStore stored = new MemoryStore();
+  private Consumer<ColumnFamily> onRead = column -> {};
   private boolean isFull;
   private boolean hasReserve;
 
@@ -66,7 +73,7 @@ public final class SimulatedDisk {
       @Override
       public Snapshot snapshot() {
         requireAlive();
-        return stored.snapshot();
+        return new CountingSnapshot(stored.snapshot(), column -> onRead.accept(column));
       }
 
       @Override
@@ -125,5 +132,17 @@ public final class SimulatedDisk {
       @Override
       public void close() {}
     };
+  }
+
+  /** Counts the documents and the frames of the log that are read during some work. */
+  public long countReads(Runnable work) {
+    var reads = new AtomicLong();
+    onRead =
+        column ->
+            reads.addAndGet(
+                column.equals(ColumnFamilies.STATE) || column.equals(LogKeys.ENTRIES) ? 1 : 0);
+    work.run();
+    onRead = column -> {};
+    return reads.get();
   }
 }

@@ -6,7 +6,6 @@ import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.merge.Replica;
-import io.defradb.db.order.OrderLimits;
 import io.defradb.db.order.OrderMaintainer;
 import io.defradb.db.retention.Retention;
 import io.defradb.db.retention.reclaim.Reclaimer;
@@ -25,6 +24,7 @@ public final class SimulatedRetention implements Retention.Worker {
   public final Retention retention;
   public final Erasures erasures;
   public final ServedDatabase served;
+  private final OrderMaintainer orders;
   private final Reclaimer reclaimer;
   private final SimulatedProcess process;
   private long rounds;
@@ -33,7 +33,9 @@ public final class SimulatedRetention implements Retention.Worker {
       SimulatedProcess process, Replica replica, InstantSource clock, Random random) {
     this.process = process;
     StoreDatabase database = replica.storeDatabase();
-    var orders = new OrderMaintainer(database, replica.store(), OrderLimits.DEFAULT, this::check);
+    orders =
+        new OrderMaintainer(database, replica.store(), database.orders().limits(), this::check);
+    orders.serve(database.orders(), orders::update);
     feed = new Feed(database, FeedState.open(replica.store(), "", random), replica.events(), clock);
     retention =
         new Retention(database, replica.store(), feed, clock, JsonFilters::parse, orders, this);
@@ -59,6 +61,7 @@ public final class SimulatedRetention implements Retention.Worker {
     try {
       reclaimer.run();
       erasures.advance();
+      orders.update();
     } catch (DefraException failure) {
       assertThat(failure.code()).isEqualTo(ErrorCode.STORAGE_FULL);
     }

@@ -11,6 +11,7 @@ import io.defradb.replication.gate.Gate;
 import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Workers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -100,7 +101,8 @@ public final class ChangeReader implements AutoCloseable {
     LogWaits.Version version = waits.version();
     var unused =
         CompletableFuture.completedFuture(skippedSeq)
-            .thenApplyAsync(poll::read, workers)
+            .thenApplyAsync(
+                poll::read, poll.isListing() ? Workers.Lane.CATCH_UPS.of(workers) : workers)
             .thenCompose(
                 result -> {
                   if (!result.pause().isZero()

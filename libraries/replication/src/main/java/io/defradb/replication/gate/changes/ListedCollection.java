@@ -1,5 +1,6 @@
 package io.defradb.replication.gate.changes;
 
+import io.defradb.db.Slice;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
@@ -31,6 +32,7 @@ final class ListedCollection {
   private final Predicate<LogEntry> isOfPeer;
 
   private final List<Scope> filters;
+  private final List<Slice> slices;
   private final Map<DocId, ChainHeads> matching = new LinkedHashMap<>();
   private final Map<DocId, ChainHeads> others = new LinkedHashMap<>();
   private @Nullable DocId unexamined;
@@ -45,6 +47,16 @@ final class ListedCollection {
     this.mayKnowRemoved = docId -> view.mayKnowRemoved(collection, docId);
     this.isOfPeer = view::hasDelivered;
     this.filters = filters;
+    this.slices = view.slices(collection, filters);
+  }
+
+  List<Slice> slices() {
+    return slices;
+  }
+
+  /** Returns the description of the entries for which a request waits. */
+  Poll.Followed followed() {
+    return new Poll.Followed(collection, slices, filters.stream().map(Scope::filter).toList());
   }
 
   /**
@@ -53,9 +65,10 @@ final class ListedCollection {
    */
   @Nullable DocId addExisting(DocId from, PageBudget budget) {
     transaction
-        .commits()
+        .slices()
         .scanHeads(
             collection,
+            slices,
             from,
             null,
             (docId, heads) -> {

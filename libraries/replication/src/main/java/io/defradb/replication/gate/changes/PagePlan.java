@@ -1,15 +1,18 @@
 package io.defradb.replication.gate.changes;
 
+import io.defradb.db.Slice;
 import io.defradb.db.Transaction;
+import io.defradb.db.log.LogCursor;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.changes.PullPosition.Progress;
 import io.defradb.replication.gate.pacing.FlowGroup;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * Fills one page, a group of collections at a time, and tracks the progress of each collection. Not
@@ -83,7 +86,12 @@ final class PagePlan {
             .mapToLong(next -> next.getValue().seq())
             .min()
             .orElseThrow();
-    try (LogReader.Entries entries = transaction.log().after(seq)) {
+    List<Slice> slices =
+        group.collectionIds().stream()
+            .flatMap(id -> Stream.ofNullable(selection.list(id)))
+            .flatMap(list -> list.slices().stream())
+            .toList();
+    try (LogCursor entries = transaction.slices().after(seq, slices)) {
       for (LogEntry entry = entries.next();
           entry != null && budget.tryRead();
           entry = entries.next()) {

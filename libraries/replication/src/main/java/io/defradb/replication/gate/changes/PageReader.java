@@ -25,7 +25,7 @@ record PageReader(Database database, Views views, FlowPacer pacer) {
    *
    * @param pause time for which only rate limits keep the page empty; otherwise zero
    */
-  record Paced(PullPage page, Duration pause) {}
+  record Paced(PullPage page, Duration pause, List<Poll.Followed> followed) {}
 
   /** Returns whether the response depends on the identity of the client. */
   static boolean isProtected(Transaction transaction, PullRequest request) {
@@ -76,7 +76,8 @@ record PageReader(Database database, Views views, FlowPacer pacer) {
           progress.values().stream().anyMatch(one -> one.next() != null || one.seq() < newest);
       return new Paced(
           new PullPage(start, next.encode(), isMore, selection.parts()),
-          start == PullPage.Start.RESUMED ? plan.pause() : Duration.ZERO);
+          start == PullPage.Start.RESUMED ? plan.pause() : Duration.ZERO,
+          selection.followed());
     }
   }
 

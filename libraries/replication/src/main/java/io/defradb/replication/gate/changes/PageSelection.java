@@ -80,6 +80,10 @@ final class PageSelection {
     return Offer.hash(hashed);
   }
 
+  List<Poll.Followed> followed() {
+    return lists.values().stream().map(ListedCollection::followed).toList();
+  }
+
   List<PullPage.Part> parts() {
     return parts.stream().map(Supplier::get).toList();
   }

@@ -1,20 +1,20 @@
 package io.defradb.replication.gate.changes;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.Slice;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.Origin;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LogPosition;
-import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.digest.ChainHeads;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the page for one request for changes, again after each wait. For one thread at a time. */
@@ -42,11 +42,12 @@ final class Poll {
    *
    * @param seq the last entry that was examined
    * @param generation the catalog generation for which this holds
-   * @param filters the filters that a document must all match, by the ID of each listed collection
    * @param omitted the commits that are not listed
    */
-  record Interest(
-      long seq, long generation, Map<String, List<String>> filters, OwnCommits omitted) {}
+  record Interest(long seq, long generation, List<Followed> followed, OwnCommits omitted) {}
+
+  /** A listed collection, with the filters that a document must all match. */
+  record Followed(CollectionVersion collection, List<Slice> slices, List<String> filters) {}
 
   Poll(PageReader reader, Connection connection, Principal principal, PullRequest.Changes request) {
     this.reader = reader;
@@ -63,6 +64,9 @@ final class Poll {
    * @param skippedSeq the entries up to this one do not match the last interest; 0 = none
    */
   Result read(long skippedSeq) {
+    if (!connection.isOpen()) {
+      throw new DefraException(ErrorCode.PEER_CLOSED, "the peer has disconnected");
+    }
     long generation;
     try (Transaction transaction = reader.database().begin(true)) {
       generation = transaction.catalog().generation();
@@ -89,8 +93,14 @@ final class Poll {
       long seq = LogPosition.seq(decoded().log(), transaction.log());
 
       return new Result(
-          page, new Interest(seq, generation, filters(page, transaction), omitted), Duration.ZERO);
+          page, new Interest(seq, generation, paced.followed(), omitted), Duration.ZERO);
     }
+  }
+
+  /** Returns whether the next page begins with existing documents. */
+  boolean isListing() {
+    PullPosition last = PullPosition.decode(position);
+    return last == null || last.collection() < request.selections().size();
   }
 
   private PeerId peer() {
@@ -126,28 +136,5 @@ final class Poll {
                     .map(transaction.commits()::entry)
                     .allMatch(entry -> entry.isPresent() && entry.get().origin().equals(client)))
         .toList();
-  }
-
-  private Map<String, List<String>> filters(PullPage page, Transaction transaction) {
-    Map<String, List<String>> filters = new HashMap<>();
-    for (int i = 0; i < page.parts().size(); i++) {
-      PullRequest.Selection selection = request.selections().get(i);
-      if (page.parts().get(i).isListed()) {
-        String own =
-            transaction
-                .catalog()
-                .activeById(selection.collectionId())
-                .flatMap(
-                    collection -> reader.views().of(transaction, peer()).sentFilter(collection))
-                .orElse(Sharing.UNFILTERED);
-        filters.put(
-            selection.collectionId(),
-            Stream.of(own, selection.filter())
-                .distinct()
-                .filter(filter -> !filter.equals(Sharing.UNFILTERED))
-                .toList());
-      }
-    }
-    return filters;
   }
 }

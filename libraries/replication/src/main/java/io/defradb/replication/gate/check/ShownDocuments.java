@@ -1,5 +1,6 @@
 package io.defradb.replication.gate.check;
 
+import io.defradb.db.Slice;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
@@ -15,6 +16,7 @@ import io.defradb.replication.gate.scope.Scope;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -81,7 +83,17 @@ final class ShownDocuments {
         docId -> {
           Copy copy = copy(docId);
           return !copy.isInKafka() && (listing.isListed().test(docId) || isWritten(copy));
-        });
+        },
+        sent.isWhole() && wanted.isWhole() ? null : slices(own));
+  }
+
+  private List<Slice> slices(Scope own) {
+    List<Slice> slices = new ArrayList<>(view.slices(collection, List.of(sent, wanted)));
+    slices.addAll(
+        own.required().isEmpty() && !own.equals(Scope.EMPTY)
+            ? view.contributions(false)
+            : view.slices(collection, List.of(own)));
+    return slices;
   }
 
   private boolean isSelected(DocId docId) {

@@ -3,12 +3,14 @@ package io.defradb.replication.gate.digest;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.Slice;
 import io.defradb.db.Transaction;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
+import io.defradb.schedule.Workers;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -62,7 +64,7 @@ public final class HeadSets implements AutoCloseable {
     this.indexes = new SumIndexes(storedFrom);
     this.database = database;
     this.workers = workers;
-    this.turns = new TurnExecutor(workers);
+    this.turns = new TurnExecutor(Workers.Lane.CHECKS.of(workers));
   }
 
   /** Runs a short query on a worker. Fails with BUSY if too many tasks are waiting. */
@@ -187,14 +189,24 @@ public final class HeadSets implements AutoCloseable {
           return;
         }
       }
-      EvictedHeads.scan(
-          transaction,
-          selected.collection(),
-          range,
+      Predicate<ChainHeads> checked =
           chain -> {
             checkOpen.run();
             return visitor.test(chain);
-          });
+          };
+      List<Slice> slices = selected.slices();
+      if (slices == null) {
+        EvictedHeads.scan(transaction, selected.collection(), range, checked);
+      } else {
+        transaction
+            .slices()
+            .scanHeads(
+                selected.collection(),
+                slices,
+                range.from(),
+                range.to(),
+                (docId, heads) -> checked.test(new ChainHeads(docId, heads)));
+      }
     }
   }
 }

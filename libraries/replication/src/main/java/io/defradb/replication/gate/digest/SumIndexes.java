@@ -4,12 +4,18 @@ import io.defradb.cache.LruMap;
 import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.Slice;
+import io.defradb.db.Slices;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.schema.CollectionVersion;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Caches the hashes of document ID ranges for the collections recently reconciled with peers, and
@@ -28,7 +34,12 @@ final class SumIndexes {
   private static final int ENTRIES_PER_TURN = 5_000;
 
   private final Map<IndexKey, SumIndex> indexes = new LruMap<>(INDEXES_MAX);
+
+  /** The slices of the indexes that have some. */
+  private final Map<IndexKey, List<Slice>> slices = new HashMap<>();
+
   private final long storedFrom;
+  private long generation;
 
   /** The last log entry that the indexes contain. */
   private long position;
@@ -59,36 +70,53 @@ final class SumIndexes {
     if (newest - position > ENTRIES_MAX) {
       indexes.clear();
     }
+    long lag = newest - position;
+    boolean isStale = generation != transaction.catalog().generation();
+    generation = transaction.catalog().generation();
+    indexes
+        .entrySet()
+        .removeIf(
+            it ->
+                slices.containsKey(it.getKey())
+                    && (isStale || lag > ENTRIES_PER_TURN + it.getValue().chainsReadSinceStored()));
+    slices.keySet().retainAll(indexes.keySet());
     if (indexes.isEmpty()) {
       position = newest;
     }
     long end = Math.min(newest, position + ENTRIES_PER_TURN);
     if (position < end) {
-      try (LogReader.Entries entries = log.after(position)) {
-        for (LogEntry entry = entries.next();
-            entry != null && position < end;
-            entry = entries.next()) {
-          if (entry.seq() != ++position) { // a removed entry may have changed any document
-            indexes.clear();
-          }
-          note(entry, transaction.catalog());
-        }
+      Slices.Changes changes = transaction.slices().changes(position, end);
+      if (changes.all().size() < end - position
+          || changes.all().stream().anyMatch(SumIndexes::isRemoval)) {
+        indexes.clear(); // a removed entry may have changed any document
       }
+      indexes.forEach(
+          (key, index) ->
+              affecting(key, changes)
+                  .filter(it -> it.kind() != LogEntry.Kind.SCHEMA)
+                  .forEach(
+                      it ->
+                          note(
+                              it,
+                              collectionId(it, transaction.catalog()),
+                              key.collectionId,
+                              index)));
     }
     position = end;
     return end == newest;
   }
 
-  private void note(LogEntry entry, Catalog catalog) {
-    if (isRemoval(entry)) {
-      indexes.clear();
-      return;
+  /** Omits the changes of other partitions, and the documents that other senders have created. */
+  private Stream<LogEntry> affecting(IndexKey key, Slices.Changes changes) {
+    List<Slice> own = slices.get(key);
+    if (own == null) {
+      return changes.all().stream();
     }
-    if (entry.kind() == LogEntry.Kind.SCHEMA) {
-      return;
-    }
-    String collectionId = collectionId(entry, catalog);
-    indexes.forEach((key, index) -> note(entry, collectionId, key.collectionId, index));
+    return Stream.concat(
+        own.stream().flatMap(it -> changes.of(it).stream()),
+        own.stream().allMatch(Slice.Partition.class::isInstance)
+            ? Stream.empty()
+            : changes.all().stream().filter(it -> !changes.isCreation(it)));
   }
 
   private static void note(
@@ -116,9 +144,10 @@ final class SumIndexes {
   SumIndex get(Transaction transaction, HeadSelection selection) {
     removeEldest();
     String collectionId = selection.collection().collectionId();
+    var wanted = new IndexKey(collectionId, selection.viewer());
+    Optional.ofNullable(selection.slices()).ifPresent(it -> slices.put(wanted, it));
     return indexes.computeIfAbsent(
-        new IndexKey(collectionId, selection.viewer()),
-        key -> key.viewer.isEmpty() ? load(transaction, collectionId) : new SumIndex());
+        wanted, key -> key.viewer.isEmpty() ? load(transaction, collectionId) : new SumIndex());
   }
 
   private void removeEldest() {

@@ -67,7 +67,21 @@ final class TurnExecutor {
 
   private void runAll() {
     for (Task task = next(); task != null; task = next()) {
-      ended(task, task.runTurn());
+      boolean isDone = task.runTurn();
+      ended(task, isDone);
+      if (!isDone && handOver()) {
+        return;
+      }
+    }
+  }
+
+  /** Continues in a new task of the workers, so that their budget applies to each turn. */
+  private boolean handOver() {
+    try {
+      workers.execute(this::runAll);
+      return true;
+    } catch (RejectedExecutionException full) {
+      return false;
     }
   }
 

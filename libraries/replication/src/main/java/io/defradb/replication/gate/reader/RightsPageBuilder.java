@@ -1,10 +1,12 @@
 package io.defradb.replication.gate.reader;
 
 import io.defradb.acp.DocumentRights;
+import io.defradb.db.Slice;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnloggedRights;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.db.log.LogCursor;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
@@ -131,8 +133,13 @@ final class RightsPageBuilder {
       Offer offer = all.get(i);
       lastExamined = from;
       transaction
-          .commits()
-          .scanHeads(offer.collection(), from, null, (docId, heads) -> examine(offer, docId));
+          .slices()
+          .scanHeads(
+              offer.collection(),
+              offer.slices(),
+              from,
+              null,
+              (docId, heads) -> examine(offer, docId));
       if (unexamined != null) {
         return position.at(i, unexamined);
       }
@@ -172,7 +179,8 @@ final class RightsPageBuilder {
   /** Returns the sequence number of the last log entry that was examined. */
   private long addChanged(long after) {
     long seq = after;
-    try (LogReader.Entries log = transaction.log().after(after)) {
+    List<Slice> slices = offers.values().stream().flatMap(it -> it.slices().stream()).toList();
+    try (LogCursor log = transaction.slices().after(after, slices)) {
       for (LogEntry entry = log.next(); entry != null && !isFull(); entry = log.next()) {
         examined++;
         seq = entry.seq();

@@ -1,5 +1,6 @@
 package io.defradb.replication.gate.reader;
 
+import io.defradb.db.log.LogCursor;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -67,7 +68,7 @@ public record SentPage(
         selection == Selection.NONE ? log.newestSeq() : LogPosition.seq(request.after(), log);
     long limit = LogPosition.seq(request.end(), log);
     long newest = limit == 0 ? log.newestSeq() : limit;
-    long end = Math.min(newest, last + ENTRIES_MAX);
+    int examined = 0;
     Instant signedFrom =
         selection == Selection.SENT_OR_SIGNED
             ? LogPosition.time(request.newest()).minus(CLOCK_SKEW)
@@ -75,13 +76,16 @@ public record SentPage(
     var inheritance = new Inheritance(view);
     Map<Cid, LogEntry> sent = new LinkedHashMap<>();
     Set<Cid> relayed = new HashSet<>();
-    try (LogReader.Entries entries = log.after(last)) {
+    try (LogCursor entries =
+        view.transaction()
+            .slices()
+            .after(last, view.contributions(selection == Selection.SENT_OR_SIGNED))) {
       for (LogEntry entry = entries.next();
-          entry != null && last < end && sent.size() < COMMITS_MAX;
+          entry != null && last < newest && examined++ < ENTRIES_MAX && sent.size() < COMMITS_MAX;
           entry = entries.next()) {
-        last = entry.seq();
+        last = Math.min(entry.seq(), newest);
         Cid cid = entry.cid();
-        if (cid == null) {
+        if (cid == null || entry.seq() > newest) {
           continue;
         }
         boolean isSent =

@@ -11,6 +11,7 @@ import io.defradb.replication.gate.digest.HeadSet;
 import io.defradb.replication.gate.digest.HeadSets;
 import io.defradb.replication.gate.scope.Scope;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -92,6 +93,7 @@ public final class VisibleHeads {
             "\n", listing.viewer(), collection.versionId(), readable.filter(), pushed.filter()),
         docId ->
             readable.contains(docId) && pushed.contains(docId) && listing.isVisible().test(docId),
-        isListed);
+        isListed,
+        view.slices(collection, List.of(readable, pushed)));
   }
 }

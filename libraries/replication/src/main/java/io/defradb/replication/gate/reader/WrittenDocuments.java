@@ -1,6 +1,7 @@
 package io.defradb.replication.gate.reader;
 
 import io.defradb.db.CommitReader;
+import io.defradb.db.Slice;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
@@ -71,11 +72,18 @@ public record WrittenDocuments(
     }
     List<DocId> examined = new ArrayList<>(docIds);
     if (docIds.isEmpty()) {
-      commits.scanHeads(
-          collection,
-          from,
-          null,
-          (docId, heads) -> examined.add(docId) && examined.size() <= EXAMINED_MAX);
+      List<Slice> slices = new ArrayList<>(view.contributions(true));
+      if (isOutsideOnly) {
+        slices.add(new Slice.Amended(collection)); // they may have left the flow
+      }
+      view.transaction()
+          .slices()
+          .scanHeads(
+              collection,
+              slices,
+              from,
+              null,
+              (docId, heads) -> examined.add(docId) && examined.size() <= EXAMINED_MAX);
     }
     List<ChainHeads> listed = new ArrayList<>();
     List<DocId> others = new ArrayList<>();

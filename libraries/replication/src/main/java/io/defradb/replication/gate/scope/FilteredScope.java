@@ -8,12 +8,14 @@ import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.retention.marker.HistoryCut;
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,6 +31,11 @@ record FilteredScope(
     implements Scope {
   /** Maximum number of commits that are traversed for one document. */
   private static final int COMMITS_MAX = 1_000;
+
+  @Override
+  public Map<String, List<Value>> required() {
+    return test.required();
+  }
 
   @Override
   public boolean isWhole() {

@@ -1,8 +1,10 @@
 package io.defradb.replication.gate.scope;
 
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
 import io.defradb.multiformats.Cid;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The part of one collection that a peer may obtain, as one transaction sees it. A document that
@@ -18,6 +20,11 @@ public interface Scope {
 
   /** Returns the filter as JSON; an empty string if nothing is shared. */
   String filter();
+
+  /** Returns for some fields the only values that a shared document can have. */
+  default Map<String, List<Value>> required() {
+    return Map.of();
+  }
 
   /** Returns whether the commits of the collection itself, which name all documents, are shared. */
   boolean isWhole();

@@ -13,7 +13,7 @@ import java.util.Optional;
 /** Creates the {@link Scope} of a filter, and caches compiled filters. Thread-safe. */
 public final class Scopes {
 
-  private static final int FILTERS_MAX = 4096;
+  private static final int FILTERS_MAX = 32_768;
 
   private final Compiler compiler;
   private final Departures departures = new Departures();

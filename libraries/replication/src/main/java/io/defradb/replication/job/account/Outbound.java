@@ -70,7 +70,14 @@ final class Outbound {
   /** Returns the backlog that counts: the smallest of a device, and otherwise the largest. */
   Optional<Backlog> counting() {
     Comparator<Backlog> bySize = Comparator.comparingLong(backlog -> backlog.size().documents());
-    return backlogs.stream().min(needsOnePeer() ? bySize : bySize.reversed());
+    if (!needsOnePeer()) {
+      return backlogs.stream().min(bySize.reversed());
+    }
+    // The backlog of a former hub only grows, so it is not counted while another backlog is short.
+    return backlogs.stream()
+        .filter(it -> backlogs.size() > 1 && it.isShort())
+        .min(bySize)
+        .or(() -> backlogs.stream().min(bySize));
   }
 
   /** Returns the size of the backlog that counts, with the oldest change that any peer needs. */

@@ -39,6 +39,7 @@ import java.util.function.Predicate;
  * DirectAnnouncements} takes the commits that gossip must not carry.
  */
 public final class CommitAnnouncer implements AutoCloseable {
+  private static final int PEERS_PER_MILLISECOND = 20;
   private static final int BATCH = 128;
 
   private final Database database;
@@ -91,14 +92,23 @@ public final class CommitAnnouncer implements AutoCloseable {
   private void advanced(long lastSeq) {
     newest = lastSeq;
     if (!skipUnheard() && lastSeq > seen.get()) { // a node without peers needs no run
-      task.request();
+      task.request(gathering());
     }
+  }
+
+  /**
+   * Returns how long commits are collected for one run. A hub receives them from all its devices.
+   */
+  private Duration gathering() {
+    return connectedSubscribers.rules().allowsBroadcast()
+        ? Duration.ZERO
+        : Duration.ofMillis(connectedSubscribers.count() / PEERS_PER_MILLISECOND);
   }
 
   /** Skips the commits so far if no peer is connected, and returns whether it did. */
   private boolean skipUnheard() {
     long last = newest;
-    boolean isUnheard = connectedSubscribers.isEmpty();
+    boolean isUnheard = connectedSubscribers.count() == 0;
     if (isUnheard) {
       seen.accumulateAndGet(last, Math::max);
     }
@@ -131,7 +141,10 @@ public final class CommitAnnouncer implements AutoCloseable {
     } catch (RuntimeException failure) {
       return Outcome.failed(failure);
     }
-    Duration delay = newest > seen.get() ? Duration.ZERO : throttle.delay(loop.nanoTime());
+    Duration delay =
+        newest - seen.get() >= BATCH
+            ? Duration.ZERO
+            : newest > seen.get() ? gathering() : throttle.delay(loop.nanoTime());
     return delay == null ? Outcome.DONE : new Outcome.Repeat(delay);
   }
 
@@ -139,7 +152,11 @@ public final class CommitAnnouncer implements AutoCloseable {
     if (skipUnheard()) {
       return;
     }
-    try (Transaction transaction = database.beginSynced();
+    // Direct announcements sync the log themselves, if anybody subscribes.
+    try (Transaction transaction =
+            connectedSubscribers.rules().allowsBroadcast()
+                ? database.beginSynced()
+                : database.begin(true);
         LogReader.Entries entries = transaction.log().after(seen.get())) {
       LogEntry next = entries.next();
       for (int i = 0; i < BATCH && next != null; i++) {

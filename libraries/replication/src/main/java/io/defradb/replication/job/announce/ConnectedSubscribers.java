@@ -15,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
  * Thread-safe and non-blocking.
  */
 public interface ConnectedSubscribers {
-  boolean isEmpty();
+  /** Returns the number of connected peers. */
+  int count();
 
   /** Returns the rules that decide who may learn of a commit. */
   PeerRules rules();

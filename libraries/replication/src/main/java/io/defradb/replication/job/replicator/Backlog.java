@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
 public final class Backlog {
   private static final int COUNTED_MAX = 10_000;
   private static final int DATED_MAX = 256;
+  private static final int SHORT = 64;
   private static final int LEFT_OUT_SAMPLE = 2_000;
 
   private final Transaction transaction;
@@ -201,6 +202,11 @@ public final class Backlog {
   /** Returns whether no change up to a log position is pending. */
   public boolean isDone(long lastSeq) {
     return pending(lastSeq, 1).isEmpty();
+  }
+
+  /** Returns whether so few documents are pending that they are counted quickly. */
+  public boolean isShort() {
+    return pending(Long.MAX_VALUE, SHORT).size() < SHORT;
   }
 
   /** Returns the unaccepted documents, and at most {@code max} pending ones. */

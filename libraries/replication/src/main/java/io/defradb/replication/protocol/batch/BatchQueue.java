@@ -5,11 +5,13 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.FairShareLimiter;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.protocol.compact.Packet;
 import io.defradb.replication.protocol.push.BundleIntake.CommitBundle;
 import io.defradb.replication.protocol.push.Receipt;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +35,13 @@ final class BatchQueue {
   private static final Logger LOG = Loggers.get("net");
   private static final int RUNNING_MAX = 8;
 
+  /**
+   * Among many streams, batches wait for each other, so that they share wake-ups and disk syncs.
+   */
+  private static final int STREAMS_PER_MILLISECOND = 32;
+
+  private static final int GATHERING_MILLIS_MAX = 30;
+
   /** Maximum size of all waiting batches, and the guaranteed share of a peer. */
   private static final int BYTES_MAX = 32 << 20;
 
@@ -52,16 +61,20 @@ final class BatchQueue {
   private final Queue<Source> turns = new ArrayDeque<>();
 
   private int running;
+  private int streams;
+  private boolean isGathering;
 
   /** The batches of one stream. Guarded by the queue. */
   static final class Source {
     private final PeerId peer;
+    private final EventLoop loop;
     private final Queue<Batch> waiting = new ArrayDeque<>();
 
     /** Completes when the last started batch is in the merge queue. */
     private CompletableFuture<?> submitted = CompletableFuture.completedFuture(null);
 
-    Source(PeerId peer) {
+    private Source(PeerId peer, EventLoop loop) {
+      this.loop = loop;
       this.peer = peer;
     }
   }
@@ -73,6 +86,12 @@ final class BatchQueue {
     this.whenSynced = whenSynced;
     this.intake = intake;
     this.workers = workers;
+  }
+
+  /** Registers a stream. {@link #drop} must follow. */
+  synchronized Source open(PeerId peer, EventLoop loop) {
+    streams++;
+    return new Source(peer, loop);
   }
 
   /** Returns the response to a batch. It fails if the batch is malformed. */
@@ -88,6 +107,12 @@ final class BatchQueue {
         turns.add(source);
       }
       source.waiting.add(batch);
+      if (running == 0 && !isGathering && streams >= STREAMS_PER_MILLISECOND) {
+        isGathering = true;
+        source.loop.schedule(
+            Duration.ofMillis(Math.min(GATHERING_MILLIS_MAX, streams / STREAMS_PER_MILLISECOND)),
+            this::startGathered);
+      }
     }
     startNext();
     return batch.response.thenCompose(response -> whenSynced.get().thenApply(synced -> response));
@@ -95,6 +120,7 @@ final class BatchQueue {
 
   /** Forgets the batches of a stream that have not started. */
   synchronized void drop(Source source) {
+    streams--;
     source.waiting.forEach(batch -> memory.release(source.peer, batch.bytes));
     source.waiting.clear();
     turns.remove(source);
@@ -108,13 +134,22 @@ final class BatchQueue {
     return rejected.sum();
   }
 
+  private void startGathered() {
+    synchronized (this) {
+      isGathering = false;
+    }
+    for (int i = 0; i < RUNNING_MAX; i++) {
+      startNext();
+    }
+  }
+
   private void startNext() {
     Source source;
     Batch batch;
     CompletableFuture<?> previous;
     var submitted = new CompletableFuture<Void>();
     synchronized (this) {
-      if (running == RUNNING_MAX || turns.isEmpty()) {
+      if (isGathering || running == RUNNING_MAX || turns.isEmpty()) {
         return;
       }
       running++;

@@ -36,7 +36,7 @@ final class ReceivingStream extends MessageReader {
     super(stream, BatchServer.DESCRIPTOR.limits().requestBytesMax());
     this.stream = stream;
     this.queue = queue;
-    this.source = new BatchQueue.Source(stream.remotePeer());
+    this.source = queue.open(stream.remotePeer(), stream.connection().loop());
     this.onEnd = onEnd;
   }
 

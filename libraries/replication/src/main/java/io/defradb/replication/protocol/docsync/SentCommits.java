@@ -54,6 +54,8 @@ public record SentCommits(RpcClient client)
 
   @Override
   public CompletionStage<Bytes> respond(PeerAccess caller, SentRequest request) {
-    return caller.read(view -> SentPage.read(view, request)).thenApply(SentPage::encode);
+    return (request.selection() == SentRequest.Selection.NONE ? caller : caller.catchingUp())
+        .read(view -> SentPage.read(view, request))
+        .thenApply(SentPage::encode);
   }
 }

@@ -57,6 +57,7 @@ public record KeeperServer(KeeperReader reader, DocumentFetcher fetcher, Consume
     }
     if (request instanceof KeeperRequest.Listing listing) {
       return caller
+          .catchingUp()
           .read(
               view ->
                   WrittenDocuments.read(

@@ -1,9 +1,9 @@
 package io.defradb.replication.protocol.rights;
 
+import io.defradb.db.Slice;
+import io.defradb.db.Slices;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnloggedRights;
-import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LoggedCollection;
@@ -14,11 +14,8 @@ import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -31,6 +28,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @SuppressWarnings("FutureReturnValueIgnored") // a failed notice is repeated periodically
 final class Subscribers {
   private static final Duration DELAY = Duration.ofMillis(10);
+
+  /** Limits the share of time that passes take among many peers. */
+  private static final Duration DELAY_PER_PEER = Duration.ofNanos(100_000);
+
   private static final int ENTRIES_MAX = 2_000;
 
   private final RightsContext context;
@@ -44,6 +45,8 @@ final class Subscribers {
     private final long unlogged;
     private long seq;
     private boolean isDue;
+    private long generation = -1;
+    private List<Slice> slices = List.of();
     private volatile boolean isSending;
 
     Subscriber(Bytes offers, long seq, long unlogged) {
@@ -52,9 +55,6 @@ final class Subscribers {
       this.seq = seq;
     }
   }
-
-  /** A log entry of a collection that has a policy. */
-  private record Change(String collectionId, LogEntry entry) {}
 
   Subscribers(RightsContext context) {
     this.context = context;
@@ -84,7 +84,7 @@ final class Subscribers {
   /** Examines the new log entries after a short delay. */
   void schedule() {
     if (!waiting.isEmpty()) {
-      passes.request(DELAY);
+      passes.request(DELAY.plus(DELAY_PER_PEER.multipliedBy(waiting.size())));
     }
   }
 
@@ -100,11 +100,14 @@ final class Subscribers {
               .min()
               .orElse(newest);
       long to = Math.min(newest, from + ENTRIES_MAX);
-      List<Change> changes = changes(transaction, from, to);
+      boolean isProtected = !PeerRights.protectedCollections(transaction).isEmpty();
+      Slices.Changes changes = transaction.slices().changes(isProtected ? from : to, to);
       subscribers.forEach(
           (peer, subscriber) -> {
             boolean wasDue = subscriber.isDue;
-            if (!wasDue && (isComplete || !changes.isEmpty())) {
+            if (!wasDue
+                && (isComplete
+                    || mayConcern(changes, subscriber, transaction.catalog().generation()))) {
               subscriber.isDue = isDue(transaction, peer, subscriber, changes);
             }
             subscriber.seq = Math.max(subscriber.seq, to);
@@ -116,34 +119,28 @@ final class Subscribers {
     }
   }
 
-  private static List<Change> changes(Transaction transaction, long from, long to) {
-    Set<String> ids = new HashSet<>();
-    PeerRights.protectedCollections(transaction).forEach(next -> ids.add(next.collectionId()));
-    List<Change> changes = new ArrayList<>();
-    if (!ids.isEmpty()) {
-      try (LogReader.Entries log = transaction.log().after(from)) {
-        for (LogEntry entry = log.next(); entry != null && entry.seq() <= to; entry = log.next()) {
-          String collectionId = LoggedCollection.id(transaction, entry);
-          if (ids.contains(collectionId)) {
-            changes.add(new Change(collectionId, entry));
-          }
-        }
-      }
-    }
-    return changes;
+  /** Returns whether changes lie in the slices that a subscriber had at its last examination. */
+  private static boolean mayConcern(
+      Slices.Changes changes, Subscriber subscriber, long generation) {
+    return !changes.all().isEmpty()
+        && (subscriber.generation != generation
+            || subscriber.slices.stream().anyMatch(it -> !changes.of(it).isEmpty()));
   }
 
   private boolean isDue(
-      Transaction transaction, PeerId peer, Subscriber subscriber, List<Change> changes) {
+      Transaction transaction, PeerId peer, Subscriber subscriber, Slices.Changes changes) {
     Map<String, Offer> offers = context.views().of(transaction, peer).rightsOffers();
+    subscriber.slices = offers.values().stream().flatMap(it -> it.slices().stream()).toList();
+    subscriber.generation = transaction.catalog().generation();
     return !Offer.hash(offers.values()).equals(subscriber.offers)
         || (!offers.isEmpty() && new UnloggedRights(transaction).last() != subscriber.unlogged)
-        || changes.stream()
-            .filter(change -> change.entry.seq() > subscriber.seq)
+        || subscriber.slices.stream()
+            .flatMap(it -> changes.of(it).stream())
+            .filter(entry -> entry.seq() > subscriber.seq)
             .anyMatch(
-                change -> {
-                  Offer offer = offers.get(change.collectionId);
-                  return offer != null && offer.isAffectedBy(change.entry);
+                entry -> {
+                  Offer offer = offers.get(LoggedCollection.id(transaction, entry));
+                  return offer != null && offer.isAffectedBy(entry);
                 });
   }
 

@@ -93,7 +93,9 @@ class HeadSetsTest {
     sum(sets, "Large").thenRun(() -> done.add("Large"));
     sum(sets, "Small").thenRun(() -> done.add("Small"));
     assertThat(worker).hasSize(1); // so that other work continues
-    worker.get(0).run();
+    while (!worker.isEmpty()) {
+      worker.remove(0).run();
+    }
     assertThat(done).containsExactly("Small", "Large");
   }
 

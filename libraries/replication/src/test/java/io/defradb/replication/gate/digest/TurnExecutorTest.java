@@ -36,7 +36,9 @@ class TurnExecutorTest {
     }
     turns.execute(() -> finished.add("short"));
 
-    worker.remove().run();
+    while (!worker.isEmpty()) {
+      worker.remove().run();
+    }
 
     assertThat(Collections.max(counts)).isEqualTo(4);
     assertThat(finished).hasSize(1_001).startsWith("short");

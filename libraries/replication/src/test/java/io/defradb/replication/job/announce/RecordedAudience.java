@@ -54,8 +54,8 @@ final class RecordedAudience implements ConnectedSubscribers {
   }
 
   @Override
-  public boolean isEmpty() {
-    return false;
+  public int count() {
+    return 1;
   }
 
   @Override

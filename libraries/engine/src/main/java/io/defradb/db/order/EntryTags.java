@@ -1,0 +1,139 @@
+package io.defradb.db.order;
+
+import io.defradb.acp.Principal;
+import io.defradb.acp.RightsStore;
+import io.defradb.db.Transaction;
+import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.LogImage;
+import io.defradb.db.log.LogReader;
+import io.defradb.db.log.Origin;
+import io.defradb.document.DocId;
+import io.defradb.document.FieldKind;
+import io.defradb.document.ValueCbor;
+import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Decides under which tags each {@link LogOrder} lists a log entry. Not thread-safe. */
+final class EntryTags {
+  private final Transaction transaction;
+  private final LogReader log;
+
+  EntryTags(Transaction transaction, LogReader log) {
+    this.transaction = transaction;
+    this.log = log;
+  }
+
+  /**
+   * Returns whether an entry creates its document, or completes the creation in the entry before
+   * it.
+   */
+  static boolean isCreation(@Nullable LogEntry previous, LogEntry entry) {
+    return entry.op() == LogEntry.Op.CREATE
+        || (previous != null
+            && previous.op() == LogEntry.Op.CREATE
+            && previous.signer() == null
+            && previous.txnId() == entry.txnId()
+            && entry.kind() == LogEntry.Kind.DOCUMENT
+            && entry.op() == LogEntry.Op.UPDATE
+            && Objects.equals(previous.docId(), entry.docId())
+            && Collections.disjoint(previous.fields(), entry.fields()));
+  }
+
+  void forEach(LogOrder order, LogEntry entry, boolean isCreation, IntConsumer tags) {
+    CollectionVersion written =
+        transaction.catalog().byVersionId(entry.schemaVersionId()).orElse(null);
+    CollectionVersion collection = order.collection();
+    DocId docId = entry.docId();
+    if (collection == null) {
+      tags.accept(written == null ? Tags.UNKNOWN : Tags.of(written.collectionId()));
+      if (written != null && entry.kind() == LogEntry.Kind.ACCESS) {
+        tags.accept(Tags.ofRights(written.collectionId()));
+      }
+      ofSender(entry, written, tags);
+    } else if (written == null || written.collectionId().equals(collection.collectionId())) {
+      if (!order.listsDocuments()) {
+        ofValues(collection, order.field(), entry, tags);
+      } else if (docId != null && entry.kind() != LogEntry.Kind.ERASURE) {
+        ofSender(entry, collection, tags);
+        if (!isCreation) {
+          tags.accept(Tags.AMENDED);
+        }
+      }
+    }
+  }
+
+  private void ofSender(LogEntry entry, @Nullable CollectionVersion collection, IntConsumer tags) {
+    if (!(entry.origin() instanceof Origin.Remote remote)) {
+      return;
+    }
+    tags.accept(Tags.of(remote.peerId()));
+    Optional.ofNullable(entry.signer()).ifPresent(did -> tags.accept(Tags.of(did)));
+    DocId docId = entry.docId();
+    if (collection != null
+        && collection.policy() != null
+        && docId != null
+        && entry.op() == LogEntry.Op.CREATE
+        && !transaction.access().isExternal()) {
+      RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
+      if (ownership != null) {
+        tags.accept(Tags.of(ownership.creator()));
+      }
+    }
+  }
+
+  /**
+   * Names the values before and after the entry. A write that has lost a conflict is in neither.
+   */
+  private void ofValues(CollectionVersion collection, int field, LogEntry entry, IntConsumer tags) {
+    DocId docId = entry.docId();
+    if (docId == null) {
+      tags.accept(Tags.UNKNOWN);
+      return;
+    }
+    String name = collection.fields().get(field).name();
+    FieldKind kind = collection.valueKind(collection.fields().get(field));
+    boolean isWritten = entry.fields().contains(name);
+    boolean isChange = entry.kind() == LogEntry.Kind.DOCUMENT;
+    if (isChange && entry.op() == LogEntry.Op.CREATE && !isWritten) {
+      return;
+    }
+    LogImage image = isChange ? log.image(entry.seq()).orElse(null) : null;
+    Bytes before = value(image == null ? null : image.changed(), name);
+    Bytes after = value(image == null ? null : image.after(), name);
+    if ((isChange && image == null)
+        || (isWritten
+            && (entry.isDeleted()
+                || entry.conflicts().stream().anyMatch(it -> it.field().equals(name))))) {
+      tags.accept(Tags.UNKNOWN);
+    } else if (before == null && after == null) {
+      tags.accept(
+          transaction
+              .documents(Principal.NODE)
+              .get(collection, docId, true)
+              .map(it -> Tags.of(it.value(field)))
+              .orElse(Tags.UNKNOWN));
+    }
+    for (Bytes value : Arrays.asList(before, after)) {
+      if (value != null && !value.equals(ValueCbor.NULL)) {
+        tags.accept(Tags.of(ValueCbor.decode(kind, value)));
+      }
+    }
+    if (isWritten
+        && before == null
+        && entry.op() != LogEntry.Op.CREATE
+        && entry.origin() instanceof Origin.Remote remote) {
+      tags.accept(Tags.of(remote.peerId()));
+    }
+  }
+
+  private static @Nullable Bytes value(@Nullable Map<String, Bytes> values, String name) {
+    return values == null ? null : values.get(name);
+  }
+}
