@@ -50,7 +50,7 @@ public interface RangeReader {
    */
   default @Nullable Groups inOrder(List<Boolean> descending) {
     DocumentCursor documents = descending.get(0) ? null : byDocId();
-    return documents == null ? null : Groups.ofEach(documents);
+    return documents == null ? null : Groups.of(documents, true);
   }
 
   /**
@@ -58,8 +58,8 @@ public interface RangeReader {
    * order inside, and can be empty.
    */
   interface Groups extends AutoCloseable {
-    /** Returns a group for each document of a cursor. */
-    static Groups ofEach(DocumentCursor cursor) {
+    /** Returns a group for each document of a sorted cursor, or else one group for all. */
+    static Groups of(DocumentCursor cursor, boolean isSorted) {
       return new Groups() {
         private @Nullable StoredDocument member;
 
@@ -72,7 +72,7 @@ public interface RangeReader {
         @Override
         public @Nullable StoredDocument next() {
           StoredDocument next = member;
-          member = null;
+          member = isSorted ? null : cursor.next();
           return next;
         }
 

@@ -179,7 +179,11 @@ class DatabaseEngineTest {
               ValueRange.Bounds.NONE,
               ValueRange.Bounds.NONE,
               false);
-      return transaction.documents(Principal.ANONYMOUS).range(all, bytes -> {}) != null;
+      return transaction
+              .documents(Principal.ANONYMOUS)
+              .ranges(all.collection(), bytes -> {})
+              .open(all)
+          != null;
     }
   }
 

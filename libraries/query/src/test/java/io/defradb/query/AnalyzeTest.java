@@ -33,11 +33,15 @@ class AnalyzeTest {
   void givenAnIndex_thenTheAnalysisShowsWhetherItWasReallyRead() throws IOException {
     node.addSchema("type T { n: Int @index(name: \"by_n\") m: Int }");
     node.mutate(create(200, i -> "n: " + i + ", m: " + i % 2));
-    assertThat(tree(RANGE)).isEqualTo("field(aggregate(filter:5(scan:200)))");
-    assertThat(tree(TOP)).isEqualTo("field(limit:2(sort:2(scan:200)))");
-    assertThat(analyze(RANGE).findValue("indexSkipped").asText()).contains("not available");
-
-    node.updateOrders();
+    // A transaction that can write does not wait for the first build of an order.
+    try (Transaction writing = node.begin(false)) {
+      JsonNode early =
+          JSON.readTree(
+              node.run("query @explain(type: analyze) " + RANGE, writing, OrderedNode.ANN));
+      assertThat(print(early.findValue("fields")))
+          .isEqualTo("field(aggregate(filter:5(scan:200)))");
+      assertThat(early.findValue("indexSkipped").asText()).contains("not available");
+    }
 
     assertThat(tree(RANGE)).isEqualTo("field(aggregate(filter:5(indexRange:5)))");
     assertThat(analyze(RANGE).findValuesAsText("index")).containsExactly("by_n");

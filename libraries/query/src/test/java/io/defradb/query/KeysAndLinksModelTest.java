@@ -190,13 +190,16 @@ class KeysAndLinksModelTest {
     for (int i = 0; i < 12; i++) {
       String key = any("meter", "lot_id");
       String fields =
-          switch (random.nextInt(7)) {
+          switch (random.nextInt(8)) {
             case 0 ->
                 "_sum(Reading: {field: x filter: %1$s}) _max(Reading: {field: at filter: %1$s})"
                     .formatted(filter(2));
             case 1 ->
                 "Lot(filter: {no: {_lt: 4}}) {readings(%s) {_docID} _min(readings: {field: %s}) _avg(readings: {field: x filter: %s})}"
                     .formatted(arguments(), any("at", "n"), filter(0));
+            case 5 ->
+                "Lot {_count(readings: {filter: %s}) _sum(readings: {field: x})}"
+                    .formatted(filter(1));
             case 2 -> "Lot(filter: {readings: %s} limit: %s) {no}".formatted(filter(1), any(0, 3));
             case 3, 4 ->
                 "Reading(groupBy: [%s] %s %s) {%1$s %s}"

@@ -108,6 +108,9 @@ class KeysAndLinksTest {
           75  | Reading(filter: {lot: {no: {_eq: 5}}}) {n}
           76  | Reading(filter: {_or: [{lot: {no: {_eq: 5}}}, {meter: {_eq: "m1"}, at: {_eq: 1}}]}) {n}
           66  | Lot(filter: {readings: {meter: {_eq: "m1"}, at: {_eq: 7}}}) {no}
+          7   | Lot(filter: {_or: [{no: {_gt: 200}}, {no: {_eq: 200}, _docID: {_gt: "a"}}]}, order: [{no: ASC}, {_alias: {d: ASC}}], limit: 5) {no d: _deleted}
+          68  | Reading(filter: {site: {name: {_in: ["s0", "s2"]}}}, groupBy: [site], order: {site_id: ASC}) {_max(_group: {field: n})}
+          5000 | Lot {_count(readings: {}) _avg(readings: {field: value}) _max(readings: {field: value})}
           0   | Reading(filter: {lot_id: {_eq: null}}) {n}
           10  | Site {readings(order: {n: DESC}, limit: 2) {n}}
           7   | Site {_max(readings: {field: n})}

@@ -77,6 +77,6 @@ public final class DocIdRangeReader implements RangeReader {
   public @Nullable Groups inOrder(List<Boolean> descending) {
     Cursor records =
         descending.get(0) ? overlay.reverseCursor(column, keys) : overlay.cursor(column, keys);
-    return records == null ? null : Groups.ofEach(documents.apply(records));
+    return records == null ? null : Groups.of(documents.apply(records), true);
   }
 }

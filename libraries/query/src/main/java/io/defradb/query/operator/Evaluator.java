@@ -11,8 +11,13 @@ import io.defradb.query.filter.ValueOrder;
 import io.defradb.query.plan.AggregateTarget;
 import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
+import io.defradb.query.plan.RowRange;
+import io.defradb.query.plan.RowSelection;
+import io.defradb.query.rule.PlanRules;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -25,9 +30,13 @@ final class Evaluator {
   private static final long LAST = 4;
 
   private final ExecutionContext executionContext;
+  private final RelatedTotals relatedTotals;
+  private final Map<Expression.FirstRelatedValue, PlanNode> firstRelated = new IdentityHashMap<>();
+  private long aggregatedRows;
 
   Evaluator(ExecutionContext executionContext) {
     this.executionContext = executionContext;
+    this.relatedTotals = new RelatedTotals(executionContext);
   }
 
   Value evaluate(Expression expression, Row row) {
@@ -70,28 +79,21 @@ final class Evaluator {
   }
 
   private Value ofFirst(Expression.FirstRelatedValue expression, Row row) {
-    Row first = null;
-    try (Operator rows = executionContext.related().open(expression.relation(), row)) {
-      for (Row it = rows.next(); it != null; it = rows.next()) {
-        if (executionContext.conditions().isMet(expression.condition(), it)
-            && (first == null || compare(it, first, expression.order()) < 0)) {
-          first = it;
-        }
-      }
+    PlanNode plan =
+        firstRelated.computeIfAbsent(
+            expression,
+            it ->
+                PlanRules.rewrite(
+                    new RowSelection(
+                            new PlanNode.Related(it.relation()),
+                            List.of(it.condition()),
+                            it.order(),
+                            RowRange.FIRST)
+                        .plan()));
+    try (Operator rows = executionContext.operators().open(plan, row)) {
+      Row first = rows.next();
+      return first == null ? Value.NULL : evaluate(expression.inner(), first);
     }
-    return first == null ? Value.NULL : evaluate(expression.inner(), first);
-  }
-
-  private int compare(Row a, Row b, List<PlanNode.SortKey> keys) {
-    for (PlanNode.SortKey key : keys) {
-      int order =
-          ValueOrder.of(key.expression().valueKind())
-              .compare(evaluate(key.expression(), a), evaluate(key.expression(), b));
-      if (order != 0) {
-        return key.isDescending() ? -order : order;
-      }
-    }
-    return 0;
   }
 
   private Value position(Expression.PositionIn expression, Row row) {
@@ -176,11 +178,18 @@ final class Evaluator {
   }
 
   private Value compute(Expression.Aggregated expression, Row row) {
+    Value known = relatedTotals.find(expression, row);
+    if (known != null) {
+      return known;
+    }
+    long before = aggregatedRows + executionContext.discarded().total();
     Accumulator accumulator =
         AggregateFunctions.byName(expression.function()).start(expression.valueKind());
     for (AggregateTarget target : expression.targets()) {
       add(target, row, accumulator);
     }
+    relatedTotals.noteRead(
+        expression, aggregatedRows + executionContext.discarded().total() - before);
     return accumulator.result();
   }
 
@@ -197,6 +206,7 @@ final class Evaluator {
     Expression value = target.value();
     try (Operator rows = executionContext.operators().open(target.rows(), row)) {
       for (Row member = rows.next(); member != null; member = rows.next()) {
+        aggregatedRows++;
         accumulator.add(value == null ? Value.NULL : evaluate(value, member));
       }
     }

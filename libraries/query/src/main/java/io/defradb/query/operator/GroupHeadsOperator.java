@@ -23,6 +23,9 @@ final class GroupHeadsOperator implements Operator {
   /** A scan reads this many documents in the time in which one group is found and read. */
   private static final int GROUP_COST = 32;
 
+  /** The number of members that are grouped without an index. */
+  private static final int SMALL = 256;
+
   private final PlanNode.GroupHeads plan;
   private final ValueRange order;
   private final ExecutionContext executionContext;
@@ -64,7 +67,7 @@ final class GroupHeadsOperator implements Operator {
     Set<List<Value>> prefixes = new LinkedHashSet<>();
     for (ValueRange range : plan.ranges()) {
       RangeReader reader =
-          max == 0 ? null : executionContext.ranges(range.collection()).open(range);
+          size <= SMALL ? null : executionContext.ranges(range.collection()).open(range);
       List<List<Value>> found =
           reader == null ? null : reader.prefixes(plan.fields(), max - prefixes.size());
       if (found == null) {

@@ -48,10 +48,11 @@ public final class MemoryBudget {
     taken += bytes;
     if (taken > bytesMax) {
       throw new DefraException(
-          ErrorCode.TOO_LARGE,
-          "request exceeds its memory limit for sorting, grouping and joining",
-          "MaxBytes",
-          bytesMax);
+              ErrorCode.TOO_LARGE,
+              "request exceeds its memory limit for sorting, grouping and joining",
+              "MaxBytes",
+              bytesMax)
+          .with("Remedy", "select fewer rows or groups, or raise the heap (DEFRADB_HEAP)");
     }
     count(bytes);
   }

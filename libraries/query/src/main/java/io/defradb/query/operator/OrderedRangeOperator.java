@@ -1,6 +1,7 @@
 package io.defradb.query.operator;
 
 import io.defradb.db.CollectionRanges;
+import io.defradb.db.DocumentCursor;
 import io.defradb.db.RangeReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.query.plan.PlanNode;
@@ -110,7 +111,7 @@ final class OrderedRangeOperator implements Operator {
   private boolean openParts(List<RangeReader> readers) {
     try {
       for (int i = 0; i < readers.size(); i++) {
-        RangeReader.Groups groups = readers.get(i).inOrder(plan.parts().get(i).descending());
+        RangeReader.Groups groups = groups(readers.get(i), plan.parts().get(i).descending());
         if (groups == null) {
           return false;
         }
@@ -123,6 +124,14 @@ final class OrderedRangeOperator implements Operator {
         close();
       }
     }
+  }
+
+  private RangeReader.@Nullable Groups groups(RangeReader reader, List<Boolean> descending) {
+    if (!descending.isEmpty()) {
+      return reader.inOrder(descending);
+    }
+    DocumentCursor documents = executionContext.ranges(plan.collection()).union(List.of(reader));
+    return documents == null ? null : RangeReader.Groups.of(documents, false);
   }
 
   private static Operator skip(

@@ -122,7 +122,7 @@ public sealed interface PlanNode {
   /**
    * One range of an {@link OrderedRange}.
    *
-   * @param descending the directions in which the range is read
+   * @param descending the directions in which the range is read; empty if it has no useful order
    * @param condition selects the rows that this range contributes
    */
   record OrderedPart(ValueRange range, List<Boolean> descending, RowCondition condition) {}

@@ -92,7 +92,14 @@ final class FilterRanges {
   }
 
   private void allow(Expression.Field field, List<Value> values) {
-    equal.merge(field.index(), values, (old, given) -> old.size() < given.size() ? old : given);
+    equal.merge(
+        field.index(),
+        values,
+        (old, given) -> {
+          var allowed = new TreeSet<Value>(ValueOrder.of(field.valueKind()));
+          allowed.addAll(old);
+          return given.stream().filter(allowed::contains).toList();
+        });
   }
 
   /** Keeps the greater bound if {@code sign} is 1, and the lesser bound if it is -1. */

@@ -70,19 +70,36 @@ final class IndexOrderRule implements PlanRule {
         others.remove(i);
         List<List<PlanNode.OrderedPart>> branches =
             Conjunction.branches(any, others).stream()
-                .map(it -> best(scan, sort, it, FilterRanges.RANGES_MAX / any.parts().size()))
+                .map(it -> ofBranch(scan, sort, it, FilterRanges.RANGES_MAX / any.parts().size()))
                 .takeWhile(
                     it ->
                         !it.isEmpty()
                             && it.get(0).range().isRestricted()
                             && (whole.isEmpty() || !it.get(0).range().equals(whole.get(0).range())))
                 .toList();
-        if (branches.size() == any.parts().size()) {
+        if (branches.size() == any.parts().size()
+            && branches.stream().anyMatch(it -> !it.get(0).descending().isEmpty())) {
           return branches.stream().flatMap(List::stream).toList();
         }
       }
     }
     return whole;
+  }
+
+  /** An equality without an order is sorted in memory, such as the rest of a page's last value. */
+  private static List<PlanNode.OrderedPart> ofBranch(
+      PlanNode.Scan scan, PlanNode.Sort sort, RowCondition condition, int max) {
+    List<PlanNode.OrderedPart> ordered = best(scan, sort, condition, max);
+    return !ordered.isEmpty() && ordered.get(0).range().isRestricted()
+        ? ordered
+        : new FilterRanges(condition)
+            .of(scan, 1).stream()
+                .flatMap(List::stream)
+                .filter(it -> !it.equal().isEmpty())
+                .max(Comparator.comparingInt(it -> it.equal().size()))
+                .map(it -> new PlanNode.OrderedPart(it, List.of(), condition))
+                .stream()
+                .toList();
   }
 
   /** Returns the ranges of the order that has the most required values, and then the most keys. */

@@ -24,9 +24,10 @@ final class IndexRangeRule implements PlanRule {
     Ranges.Choice ranges = choice(scan, filter.condition(), FilterRanges.RANGES_MAX);
     boolean isNarrower =
         filter.source() instanceof PlanNode.IndexLookup lookup
-            ? ranges
-                .all()
-                .anyMatch(it -> !it.equal().equals(lookup.values()) || it.next().isBounded())
+            ? ranges.options().contains(new Ranges.Union(List.of()))
+                || ranges
+                    .all()
+                    .anyMatch(it -> !it.equal().equals(lookup.values()) || it.next().isBounded())
             : !ranges.options().isEmpty();
     return isNarrower
         ? new PlanNode.Filter(

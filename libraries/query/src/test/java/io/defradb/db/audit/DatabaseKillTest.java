@@ -91,7 +91,7 @@ class DatabaseKillTest {
                 ValueRange.Bounds.NONE,
                 ValueRange.Bounds.NONE,
                 false);
-        RangeReader reader = documents.range(all, bytes -> {});
+        RangeReader reader = documents.ranges(all.collection(), bytes -> {}).open(all);
         if (reader != null) {
           List<StoredDocument> found = inOrder(reader);
           assertThat(found.stream().map(StoredDocument::docId))
