@@ -53,7 +53,7 @@ class BackupWriterTest {
             new KeepRule(1, Duration.ofDays(30), keys -> false)
                 .apply(
                     repository,
-                    new StoredChunks(repository),
+                    new StoredChunks(repository, bytes -> {}),
                     newest,
                     TIME.plus(Duration.ofDays(400)),
                     warning -> {}))
@@ -63,7 +63,7 @@ class BackupWriterTest {
   private BackupWriter begin() throws IOException {
     return new BackupWriter(
         repository,
-        new StoredChunks(repository),
+        new StoredChunks(repository, bytes -> {}),
         repository.all(damage -> {}),
         false,
         false,

@@ -49,7 +49,7 @@ public final class BackupGroup {
       var repository = new BackupRepository(target);
       repository.checkHidden();
       List<Backup> backups = repository.all(damages::add);
-      var stored = new StoredChunks(repository);
+      var stored = new StoredChunks(repository, bytes -> {});
       for (Backup backup : backups) {
         describe(json, backup).endObject();
         if (!stored.isComplete(backup.manifest())) {

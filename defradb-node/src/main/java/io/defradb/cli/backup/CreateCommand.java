@@ -61,7 +61,8 @@ final class CreateCommand {
       var repository = new BackupRepository(target);
       List<Backup> earlier =
           repository.all(damage -> err.println("Warning: " + damage.getMessage()));
-      var stored = new StoredChunks(repository);
+      var stored =
+          new StoredChunks(repository, new Transfer(call, "of earlier backups checked", 0));
       var writer =
           new BackupWriter(
               repository,

@@ -89,7 +89,7 @@ class SlowQueriesTest {
             "Completed=true"
                 + route
                 + "\"query Find { all: T(filter: {_or: [{s: {_in: ?}}, {n: {_gt: ?}}], j: {field: ?,"
-                + " a: {_eq: ?}}}, order: {n: DESC}, limit: ?) { ...F } } fragment F { s }\"",
+                + " a: {_eq: ?}}}, order: {n: DESC}, limit: ?) { ...F } } fragment F { s }\" MissingIndex=T(n)",
             "Completed=true Route=\"DELETE /api/v0/collections/T\"");
     assertThat(metrics()).contains("\ndefradb_queries_slow_total 4");
   }
