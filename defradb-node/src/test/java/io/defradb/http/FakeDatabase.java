@@ -59,7 +59,7 @@ final class FakeDatabase {
                     check.set((Runnable) arguments[0]);
                     yield null;
                   }
-                  case "onWait", "stampEnd" -> null;
+                  case "onWait", "onDiscard", "stampEnd" -> null;
                   case "check" -> {
                     check.get().run();
                     yield null;
