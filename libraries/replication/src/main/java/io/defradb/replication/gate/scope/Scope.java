@@ -22,9 +22,7 @@ public interface Scope {
   String filter();
 
   /** Returns for some fields the only values that a shared document can have. */
-  default Map<String, List<Value>> required() {
-    return Map.of();
-  }
+  Map<String, List<Value>> required();
 
   /** Returns whether the commits of the collection itself, which name all documents, are shared. */
   boolean isWhole();

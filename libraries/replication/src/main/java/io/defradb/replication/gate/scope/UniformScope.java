@@ -1,15 +1,22 @@
 package io.defradb.replication.gate.scope;
 
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Sharing;
 import java.util.List;
+import java.util.Map;
 
 /** A scope that contains all documents or none. */
 record UniformScope(boolean isShared) implements Scope {
   @Override
   public String filter() {
     return isShared ? Sharing.UNFILTERED : "";
+  }
+
+  @Override
+  public Map<String, List<Value>> required() {
+    return Map.of();
   }
 
   @Override
