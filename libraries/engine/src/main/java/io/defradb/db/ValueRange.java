@@ -7,7 +7,6 @@ import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
-import io.defradb.schema.FieldPolicy;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.SchemaFieldKind;
 import java.nio.charset.StandardCharsets;
@@ -148,7 +147,7 @@ public record ValueRange(
       int position = collection.indexOf(name);
       if (position < 0
           || fields.size() == FIELDS_MAX
-          || isProtected(collection.fieldPolicies().get(name))
+          || collection.isSecret(name)
           || !(collection.fields().get(position).kind() instanceof SchemaFieldKind.Scalar scalar)
           || scalar.kind().isArray()
           || scalar.kind() == FieldKind.JSON) {
@@ -157,10 +156,6 @@ public record ValueRange(
       fields.add(position);
     }
     return fields;
-  }
-
-  private static boolean isProtected(@Nullable FieldPolicy policy) {
-    return policy != null && policy.isSecret();
   }
 
   /** Returns whether a value has an exact position among the values of a kind. */

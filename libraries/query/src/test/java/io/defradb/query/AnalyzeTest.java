@@ -41,6 +41,9 @@ class AnalyzeTest {
       assertThat(print(early.findValue("fields")))
           .isEqualTo("field(aggregate(filter:5(scan:200)))");
       assertThat(early.findValue("indexSkipped").asText()).contains("not available");
+      JsonNode top =
+          JSON.readTree(node.run("query @explain(type: analyze) " + TOP, writing, OrderedNode.ANN));
+      assertThat(print(top.findValue("fields"))).isEqualTo("field(limit:2(sort:2(scan:200)))");
     }
 
     assertThat(tree(RANGE)).isEqualTo("field(aggregate(filter:5(indexRange:5)))");

@@ -10,6 +10,7 @@ import io.defradb.db.keys.RecordView;
 import io.defradb.db.log.LogCursor;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyRange;
 import java.nio.ByteBuffer;
@@ -199,31 +200,27 @@ public final class StoreSlices implements Slices {
           .map(lists -> List.of(RangeUnion.Range.ofDocuments(lists, tag, keys)));
     }
     List<List<RangeUnion.Range>> options = new ArrayList<>();
-    partition
-        .required()
-        .forEach(
-            (name, values) ->
-                valueOrder(collection, name)
-                    .map(this::documentsBy)
-                    .ifPresent(
-                        order ->
-                            documentOrders
-                                .computeIfAbsent(
-                                    order.id(),
-                                    any ->
-                                        Optional.ofNullable(
-                                            orders.openNow(
-                                                overlay, transaction.catalog(), order, newest)))
-                                .ifPresent(
-                                    lists ->
-                                        options.add(
-                                            values.stream()
-                                                .map(
-                                                    it ->
-                                                        RangeUnion.Range.ofDocuments(
-                                                            lists, order.first(it), keys))
-                                                .toList()))));
+    for (Map.Entry<String, List<Value>> field : partition.required().entrySet()) {
+      valueOrder(collection, field.getKey())
+          .flatMap(order -> withValues(documentsBy(order), field.getValue(), keys))
+          .ifPresent(options::add);
+    }
     return smallest(options);
+  }
+
+  /** Returns a range for each value; empty if the order is not available. */
+  private Optional<List<RangeUnion.Range>> withValues(
+      OrderDefinition order, List<Value> values, KeyRange keys) {
+    Optional<List<SortedEntries>> open =
+        documentOrders.computeIfAbsent(
+            order.id(),
+            any ->
+                Optional.ofNullable(orders.openNow(overlay, transaction.catalog(), order, newest)));
+    return open.map(
+        lists ->
+            values.stream()
+                .map(it -> RangeUnion.Range.ofDocuments(lists, order.first(it), keys))
+                .toList());
   }
 
   private Optional<List<SortedEntries>> sentDocuments(LogOrder order) {

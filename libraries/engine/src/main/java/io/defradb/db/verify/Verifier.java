@@ -100,19 +100,9 @@ public final class Verifier {
                         true,
                         column,
                         step,
-                        (view, blocks, key, value) -> {
-                          Optional<Finding> finding;
-                          try {
-                            finding = check.run(view, blocks, key, value.get());
-                          } catch (DefraException failure) {
-                            requireDamage(failure);
-                            finding =
-                                Optional.of(
-                                    new Finding(
-                                        Finding.Kind.ENTRY, column.name(), failure.getMessage()));
-                          }
-                          finding.ifPresent(shared::found);
-                        });
+                        (view, blocks, key, value) ->
+                            examine(column, () -> check.run(view, blocks, key, value.get()))
+                                .ifPresent(shared::found));
                 return thread;
               } catch (RuntimeException failure) {
                 shared.failure.compareAndSet(null, failure);
@@ -123,6 +113,16 @@ public final class Verifier {
       ForkJoinPool.commonPool().execute(task);
     }
     task.finish();
+  }
+
+  /** Runs the check of one entry, and turns damage that prevents it into a finding. */
+  private static Optional<Finding> examine(ColumnFamily column, Supplier<Optional<Finding>> check) {
+    try {
+      return check.get();
+    } catch (DefraException failure) {
+      requireDamage(failure);
+      return Optional.of(new Finding(Finding.Kind.ENTRY, column.name(), failure.getMessage()));
+    }
   }
 
   /** Passes on the reports of several threads one at a time, and each finding once. */

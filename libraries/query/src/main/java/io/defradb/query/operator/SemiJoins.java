@@ -53,7 +53,7 @@ final class SemiJoins {
       Progress state = progress.computeIfAbsent(condition, it -> new Progress());
       if (!state.isTried && state.keys == null) {
         state.isTried = true;
-        // With k keys, the fallback finds its rows among about rowsWanted * own / k documents.
+        // The fallback reads about rowsWanted * own / k documents if k keys match.
         long max =
             Math.min(
                 (long) Math.sqrt((double) join.rowsWanted() * own),
