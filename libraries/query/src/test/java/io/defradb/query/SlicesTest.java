@@ -41,7 +41,7 @@ class SlicesTest {
   private final Random random = new Random();
   private int id;
 
-  private record Change(DocId docId, int before, int after) {}
+  private record Change(DocId docId, List<Integer> concerned) {}
 
   @BeforeEach
   void addSchema() {
@@ -91,7 +91,7 @@ class SlicesTest {
     DocId docId =
         node.database().read(it -> it.log().entry(it.log().newestSeq()).orElseThrow().docId());
     active.add(docId);
-    note(docId, site);
+    note(docId, site, false);
   }
 
   private void change() {
@@ -108,12 +108,19 @@ class SlicesTest {
             : "update_Note(docID: \"%s\", input: {n: %s %s}) {n}"
                 .formatted(docId, id++, kind == 1 ? "site: " + site : ""));
     active.removeIf(it -> kind == 0 && it.equals(docId));
-    note(docId, kind == 1 ? site : sites.get(docId));
+    note(docId, kind == 1 ? site : sites.get(docId), kind == 0);
   }
 
-  private void note(DocId docId, int site) {
-    changes.put(
-        node.database().lastSeq(), new Change(docId, sites.getOrDefault(docId, site), site));
+  /** A deletion concerns every site that the document has had. */
+  private void note(DocId docId, int site, boolean isDeletion) {
+    List<Integer> concerned =
+        isDeletion
+            ? changes.values().stream()
+                .filter(it -> it.docId.equals(docId))
+                .flatMap(it -> it.concerned.stream())
+                .toList()
+            : List.of(sites.getOrDefault(docId, site), site);
+    changes.put(node.database().lastSeq(), new Change(docId, concerned));
     sites.put(docId, site);
   }
 
@@ -157,7 +164,7 @@ class SlicesTest {
           .tailMap(after, false)
           .forEach(
               (seq, change) -> {
-                if (change.before == site || change.after == site) {
+                if (change.concerned.contains(site)) {
                   assertThat(seq).isIn(seqs).isIn(woken);
                 }
               });

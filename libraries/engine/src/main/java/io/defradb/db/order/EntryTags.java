@@ -2,6 +2,7 @@ package io.defradb.db.order;
 
 import io.defradb.acp.Principal;
 import io.defradb.acp.RightsStore;
+import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogImage;
@@ -11,9 +12,11 @@ import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.ValueCbor;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -89,7 +92,8 @@ final class EntryTags {
   }
 
   /**
-   * Names the values before and after the entry. A write that has lost a conflict is in neither.
+   * Names the values before and after the entry. A write that has lost a conflict is in neither. A
+   * deletion also concerns the partitions that the document has left, where copies remain.
    */
   private void ofValues(CollectionVersion collection, int field, LogEntry entry, IntConsumer tags) {
     DocId docId = entry.docId();
@@ -108,6 +112,7 @@ final class EntryTags {
     Bytes before = value(image == null ? null : image.changed(), name);
     Bytes after = value(image == null ? null : image.after(), name);
     if ((isChange && image == null)
+        || (isChange && entry.op() == LogEntry.Op.DELETE && isRewritten(docId, name))
         || (isWritten
             && (entry.isDeleted()
                 || entry.conflicts().stream().anyMatch(it -> it.field().equals(name))))) {
@@ -131,6 +136,20 @@ final class EntryTags {
         && entry.origin() instanceof Origin.Remote remote) {
       tags.accept(Tags.of(remote.peerId()));
     }
+  }
+
+  /** Returns whether a field of a document can have had another value. */
+  private boolean isRewritten(DocId docId, String field) {
+    CommitReader commits = transaction.commits();
+    List<Cid> heads =
+        commits.heads(docId).stream()
+            .flatMap(it -> it.fields().stream())
+            .filter(it -> it.fieldName().equals(field))
+            .flatMap(it -> it.heads().stream())
+            .toList();
+    return heads.size() > 1
+        || heads.stream()
+            .anyMatch(head -> commits.block(head).filter(it -> it.heads().isEmpty()).isEmpty());
   }
 
   private static @Nullable Bytes value(@Nullable Map<String, Bytes> values, String name) {
