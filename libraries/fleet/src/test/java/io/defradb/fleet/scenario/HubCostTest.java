@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.document.DocId;
 import io.defradb.fleet.FleetCheck;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -31,8 +32,8 @@ class HubCostTest {
   private final SimulatedFleet fleet = new SimulatedFleet(1, YAML, true);
   private int id;
 
-  private void write(SimulatedMember member, String type, String site) {
-    member
+  private DocId write(SimulatedMember member, String type, String site) {
+    return member
         .replica()
         .create(type, "{\"id\":" + id++ + ",\"site\":\"" + site + "\"}", EncryptionChoice.NONE);
   }
@@ -127,5 +128,24 @@ class HubCostTest {
         .anyMatch(it -> it.contains("Note") && it.contains("no partition"));
     assertThat(SimulatedFleet.apply(fleet.hub, YAML).warnings())
         .noneMatch(it -> it.contains("no partition"));
+  }
+
+  @Test
+  void givenManyOfflineWritesToOneDocument_thenAReportDoesNotReadThemAgain() {
+    SimulatedMember north = join("north");
+    fleet.run(Duration.ofSeconds(10));
+    fleet.hub.kill();
+    DocId docId = write(north, "Event", "north");
+    IntStream.range(0, FOREIGN)
+        .forEach(i -> north.replica().update("Event", docId, "{\"site\":\"" + i + "\"}"));
+    fleet.run(Duration.ofSeconds(30));
+    north.fleet().status();
+    write(north, "Note", "north");
+
+    assertThat(north.disk().countReads(() -> north.fleet().status())).isLessThan(FOREIGN / 5);
+    assertThat(north.fleet().status().orElseThrow().members())
+        .filteredOn(it -> it.name().equals("north"))
+        .singleElement()
+        .satisfies(it -> assertThat(it.report().backlog()).isEqualTo(2));
   }
 }

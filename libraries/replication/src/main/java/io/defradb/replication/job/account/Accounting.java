@@ -27,6 +27,7 @@ import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.PeerAccount;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.replication.job.replicator.Backlog;
+import io.defradb.replication.job.replicator.ExaminedLogs;
 import io.defradb.replication.job.replicator.FilterCompiler;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.schema.CollectionVersion;
@@ -66,6 +67,7 @@ public final class Accounting implements DeliveryProgress {
   private final Database database;
   private final FilterCompiler compiler;
   private final Scopes scopes;
+  private final ExaminedLogs examined = new ExaminedLogs();
   private final InstantSource clock;
 
   /** Guarded by this. */
@@ -106,11 +108,11 @@ public final class Accounting implements DeliveryProgress {
   private Outbound outbound(Transaction transaction) {
     return source
         .apply(transaction)
-        .map(destinations -> Outbound.of(transaction, destinations, compiler, scopes))
+        .map(destinations -> Outbound.of(transaction, destinations, compiler, scopes, examined))
         .orElseGet(
             () ->
                 Outbound.ofReplicators(
-                    transaction, PushProgress.peers(transaction), compiler, scopes));
+                    transaction, PushProgress.peers(transaction), compiler, scopes, examined));
   }
 
   /** Returns the node's whole account. */
@@ -173,7 +175,8 @@ public final class Accounting implements DeliveryProgress {
       Outbound all = outbound(transaction);
       boolean isWithheld = isRevoked.getAsBoolean();
       for (PeerId peer : PushProgress.peers(transaction)) {
-        Outbound one = Outbound.ofReplicators(transaction, List.of(peer), compiler, scopes);
+        Outbound one =
+            Outbound.ofReplicators(transaction, List.of(peer), compiler, scopes, examined);
         Backlog backlog = one.backlogs.get(0);
         boolean isPlanned =
             all.destinations.kind() != Destinations.Kind.REPLICATOR
@@ -311,7 +314,7 @@ public final class Accounting implements DeliveryProgress {
   /** Returns the backlog of a peer that is to get the documents within some filters. */
   public Backlog backlog(
       Transaction transaction, @Nullable PeerId peer, Map<String, String> filters) {
-    return Backlog.planned(transaction, peer, filters, compiler, scopes);
+    return Backlog.planned(transaction, peer, filters, compiler, scopes, examined);
   }
 
   /** Returns whether no change up to a log position is pending. */

@@ -11,6 +11,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.replication.job.account.Destinations.Kind;
 import io.defradb.replication.job.replicator.Backlog;
+import io.defradb.replication.job.replicator.ExaminedLogs;
 import io.defradb.replication.job.replicator.FilterCompiler;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
@@ -45,25 +46,38 @@ final class Outbound {
 
   /** Reads the progress of a sync or a fleet. */
   static Outbound of(
-      Transaction transaction, Destinations destinations, FilterCompiler compiler, Scopes scopes) {
+      Transaction transaction,
+      Destinations destinations,
+      FilterCompiler compiler,
+      Scopes scopes,
+      ExaminedLogs examined) {
     List<Backlog> backlogs =
         destinations.peers().stream()
             .map(
                 peer ->
                     Backlog.planned(
-                        transaction, peer.orElse(null), destinations.pushed(), compiler, scopes))
+                        transaction,
+                        peer.orElse(null),
+                        destinations.pushed(),
+                        compiler,
+                        scopes,
+                        examined))
             .toList();
     return new Outbound(transaction, destinations, backlogs, scopes);
   }
 
   /** Reads the progress of stored replicators. */
   static Outbound ofReplicators(
-      Transaction transaction, List<PeerId> peers, FilterCompiler compiler, Scopes scopes) {
+      Transaction transaction,
+      List<PeerId> peers,
+      FilterCompiler compiler,
+      Scopes scopes,
+      ExaminedLogs examined) {
     var destinations =
         new Destinations(
             Kind.REPLICATOR, Map.of(), Set.of(), peers.stream().map(Optional::of).toList());
     List<Backlog> backlogs =
-        peers.stream().map(peer -> Backlog.stored(transaction, peer, compiler)).toList();
+        peers.stream().map(peer -> Backlog.stored(transaction, peer, compiler, examined)).toList();
     return new Outbound(transaction, destinations, backlogs, scopes);
   }
 

@@ -31,7 +31,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +53,8 @@ public final class Backlog {
   private final DocumentSelection.Receiver receiver;
   private final DocumentMatcher matcher;
   private final UnconfirmedDocuments unconfirmed;
+  private final ExaminedLogs examined;
+  private final ExaminedLogs.Key key;
   private @Nullable Map<DocId, String> counted;
   private @Nullable Size size;
 
@@ -89,7 +93,11 @@ public final class Backlog {
       @Nullable PeerId peer,
       ReplicatorState state,
       FilterCompiler compiler,
-      @Nullable Scopes scopes) {
+      @Nullable Scopes scopes,
+      ExaminedLogs examined) {
+    this.examined = examined;
+    this.key =
+        new ExaminedLogs.Key(peer, state, transaction.catalog().generation(), scopes != null);
     this.transaction = transaction;
     this.peer = peer;
     this.state = state;
@@ -99,8 +107,9 @@ public final class Backlog {
   }
 
   /** Returns the backlog of a replicator as it is stored. */
-  public static Backlog stored(Transaction transaction, PeerId peer, FilterCompiler compiler) {
-    return new Backlog(transaction, peer, read(transaction, peer), compiler, null);
+  public static Backlog stored(
+      Transaction transaction, PeerId peer, FilterCompiler compiler, ExaminedLogs examined) {
+    return new Backlog(transaction, peer, read(transaction, peer), compiler, null, examined);
   }
 
   /**
@@ -115,7 +124,8 @@ public final class Backlog {
       @Nullable PeerId peer,
       Map<String, String> filters,
       FilterCompiler compiler,
-      Scopes scopes) {
+      Scopes scopes,
+      ExaminedLogs examined) {
     Map<String, String> byId = new TreeMap<>();
     filters.forEach(
         (name, filter) ->
@@ -129,7 +139,12 @@ public final class Backlog {
     ReplicatorState state =
         known.withTargets(List.of(), byId.keySet(), List.of()).restartBackfill(added);
     return new Backlog(
-        transaction, peer, ReplicatorChanges.withFilters(state, known, byId), compiler, scopes);
+        transaction,
+        peer,
+        ReplicatorChanges.withFilters(state, known, byId),
+        compiler,
+        scopes,
+        examined);
   }
 
   private static ReplicatorState read(Transaction transaction, @Nullable PeerId peer) {
@@ -231,7 +246,7 @@ public final class Backlog {
         };
     state.backfill().forEach((id, last) -> addExisting(id, last, add));
     if (unconfirmed.failed().allMatch(it -> add.test(it.collection().collectionId(), it.docId()))) {
-      addChanged(lastSeq, add);
+      addChanged(lastSeq, add::test, () -> found.size() >= max);
     }
     return found;
   }
@@ -252,33 +267,59 @@ public final class Backlog {
     }
   }
 
-  private void addChanged(long lastSeq, BiPredicate<String, DocId> add) {
-    Origin fromPeer = new Origin.Remote(String.valueOf(peer));
-    Set<DocId> received = new HashSet<>(); // the peer has them, even if they have ceased to match
+  private void addChanged(long lastSeq, BiConsumer<String, DocId> add, BooleanSupplier isComplete) {
+    var changes = new Changes(add);
+    if (lastSeq >= transaction.log().newestSeq()) {
+      examined.visit(key, transaction.log(), changes::note, isComplete);
+      return;
+    }
     try (LogReader.Entries entries = transaction.log().after(state.cursor())) {
-      for (LogEntry entry = entries.next();
-          entry != null && entry.seq() <= lastSeq;
-          entry = entries.next()) {
-        DocId docId = entry.docId();
-        String id = LoggedCollection.id(transaction, entry);
-        if (docId == null
-            || !state.covers(id, docId)
-            || entry.seq() <= state.position(id)
-            || entry.kind() == LogEntry.Kind.ERASURE) {
-          continue;
-        }
-        if (entry.origin().equals(fromPeer)) {
-          if (received.size() < ReplicatorTask.PENDING_MAX) {
-            received.add(docId);
-          }
-          if (state.isFiltered(id) && selection().selectsReturned(docId) && !add.test(id, docId)) {
-            return;
-          }
-        } else if (selects(docId, received.contains(docId) ? Occasion.RECEIVED : Occasion.CHANGED)
-            && !add.test(id, docId)) {
-          return;
-        }
+      entries.stream()
+          .takeWhile(it -> it.seq() <= lastSeq && !isComplete.getAsBoolean())
+          .forEach(changes::note);
+    }
+  }
+
+  /** Selects the documents of log entries, which it receives in order. */
+  private final class Changes {
+    private final BiConsumer<String, DocId> add;
+    private final Origin fromPeer = new Origin.Remote(String.valueOf(peer));
+    private final Set<DocId> selected = new HashSet<>();
+
+    /** The peer has these documents, even if they have ceased to match. */
+    private final Set<DocId> received = new HashSet<>();
+
+    Changes(BiConsumer<String, DocId> add) {
+      this.add = add;
+    }
+
+    /** Returns whether the entry has an effect that no earlier entry has had. */
+    boolean note(LogEntry entry) {
+      DocId docId = entry.docId();
+      String id = LoggedCollection.id(transaction, entry);
+      if (docId == null
+          || !state.covers(id, docId)
+          || entry.seq() <= state.position(id)
+          || entry.kind() == LogEntry.Kind.ERASURE) {
+        return false;
       }
+      boolean isOfPeer = entry.origin().equals(fromPeer);
+      boolean isReceipt =
+          isOfPeer
+              && state.filters().containsKey(id)
+              && received.size() < ReplicatorTask.PENDING_MAX
+              && received.add(docId);
+      boolean isSelected =
+          !selected.contains(docId)
+              && (isOfPeer
+                  ? state.isFiltered(id) && selection().selectsReturned(docId)
+                  : selects(
+                      docId, received.contains(docId) ? Occasion.RECEIVED : Occasion.CHANGED));
+      if (isSelected) {
+        selected.add(docId);
+        add.accept(id, docId);
+      }
+      return isSelected || isReceipt;
     }
   }
 
