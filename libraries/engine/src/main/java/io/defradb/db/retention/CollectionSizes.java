@@ -1,12 +1,16 @@
 package io.defradb.db.retention;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Snapshot;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Tracks the sizes of the collections that have a limit. It follows the log, and corrects its
@@ -21,6 +25,9 @@ final class CollectionSizes {
 
   private static final int SCAN_ROUNDS_MIN = 10 * Retention.ROUNDS_PER_SECOND;
 
+  /** A smaller collection is scanned at each start. */
+  private static final long STORED_MIN = 16 << 20;
+
   private final RetentionContext context;
   private final Map<String, Long> bytes = new HashMap<>();
   private volatile boolean isValid;
@@ -28,6 +35,11 @@ final class CollectionSizes {
   private long scanRound;
   private long changedBytes;
   private long scannedBytes;
+
+  /** The {@link #changedBytes} of the stored estimates; negative if they must be stored again. */
+  private long storedChangedBytes;
+
+  private boolean hasStarted;
 
   CollectionSizes(RetentionContext context) {
     this.context = context;
@@ -44,6 +56,9 @@ final class CollectionSizes {
 
   void add(CollectionVersion collection, long amount) {
     add(collection.collectionId(), amount);
+    if (amount != 0) {
+      storedChangedBytes = Long.MIN_VALUE;
+    }
   }
 
   private void add(String collectionId, long amount) {
@@ -65,6 +80,12 @@ final class CollectionSizes {
     try (Transaction transaction = context.database().begin(true);
         Snapshot snapshot = context.store().snapshot()) {
       var scan = new StorageScan(context, transaction, snapshot);
+      if (!hasStarted) {
+        hasStarted = true;
+        isValid = load(transaction, limits.keySet());
+        scanRound = nextScan(round);
+      }
+
       // A full collection gets no writes, but shrinks by erasures and by the expiry of images.
       boolean isFull =
           limits.entrySet().stream().anyMatch(limit -> get(limit.getKey()) >= limit.getValue());
@@ -74,6 +95,10 @@ final class CollectionSizes {
         measure(scan, List.copyOf(limits.keySet()), round);
       }
       position = transaction.log().newestSeq();
+    }
+    if (Collections.max(bytes.values()) >= STORED_MIN
+        && changedBytes > storedChangedBytes + Math.max(scannedBytes, STORED_MIN) / 100) {
+      store(limits.keySet());
     }
   }
 
@@ -92,6 +117,47 @@ final class CollectionSizes {
     }
     scannedBytes = Collections.min(bytes.values());
     changedBytes = 0;
-    scanRound = round + SCAN_ROUNDS_MIN + context.store().sizeBytes() / SCANNED_PER_ROUND;
+    storedChangedBytes = Long.MIN_VALUE;
+    scanRound = nextScan(round);
+  }
+
+  private long nextScan(long round) {
+    return round + SCAN_ROUNDS_MIN + context.store().sizeBytes() / SCANNED_PER_ROUND;
+  }
+
+  /** Takes over the estimates of the last process, and returns whether all of them are usable. */
+  private boolean load(Transaction transaction, Set<CollectionVersion> collections) {
+    Set<Long> positions = new HashSet<>();
+    for (CollectionVersion collection : collections) {
+      var records = new RetentionRecords(transaction, collection);
+      bytes.put(collection.collectionId(), records.get(Figure.SIZE));
+      changedBytes = records.get(Figure.SIZE_DRIFT);
+      position = records.get(Figure.SIZE_SEQ);
+      positions.add(
+          records.get(Figure.SIZE_REMOVED_AT) == records.get(Figure.REMOVED_AT) ? position : 0);
+    }
+    scannedBytes = Collections.min(bytes.values());
+    storedChangedBytes = changedBytes;
+    return positions.equals(Set.of(position))
+        && position > 0
+        && position <= transaction.log().newestSeq();
+  }
+
+  private void store(Set<CollectionVersion> collections) {
+    storedChangedBytes = changedBytes;
+    context
+        .database()
+        .remove(
+            removal -> {
+              for (CollectionVersion collection : collections) {
+                var records = new RetentionRecords(removal.transaction(), collection);
+                records.set(
+                    Figure.SIZE, Math.max(0, bytes.getOrDefault(collection.collectionId(), 0L)));
+                records.set(Figure.SIZE_SEQ, position);
+                records.set(Figure.SIZE_DRIFT, changedBytes);
+                records.set(Figure.SIZE_REMOVED_AT, records.get(Figure.REMOVED_AT));
+              }
+              return true;
+            });
   }
 }

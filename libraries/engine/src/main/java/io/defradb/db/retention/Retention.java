@@ -43,12 +43,19 @@ public final class Retention {
   /** How often {@link #round} is to be called. */
   public static final int ROUNDS_PER_SECOND = 4;
 
+  /** After a minute without writes, only time makes work due, so steps are rare. */
+  private static final int QUIET_AFTER_ROUNDS = 60 * ROUNDS_PER_SECOND;
+
+  private static final int QUIET_STEP_ROUNDS = 5 * ROUNDS_PER_SECOND;
+
   private final RetentionContext context;
   private final Runnable wake;
   private final CollectionSizes sizes;
   private final Map<String, CollectionRetention> enforced = new HashMap<>();
   private volatile boolean isIdle;
   private long generation;
+  private volatile long busyRound;
+  private volatile long seenSeq;
   private final AtomicLong rounds = new AtomicLong();
 
   /** Compiles the filter of a policy. */
@@ -125,6 +132,7 @@ public final class Retention {
           }
         });
     isIdle = false;
+    busyRound = rounds.get();
     wake.run();
     context.peers().audit();
   }
@@ -324,8 +332,13 @@ public final class Retention {
 
   /** Advances the time by which pauses are measured, and requests a step if there is a policy. */
   public void round() {
-    rounds.incrementAndGet();
-    if (!isIdle) {
+    long round = rounds.incrementAndGet();
+    long seq = context.database().lastSeq();
+    if (seq != seenSeq) {
+      seenSeq = seq;
+      busyRound = round;
+    }
+    if (!isIdle && (round - busyRound < QUIET_AFTER_ROUNDS || round % QUIET_STEP_ROUNDS == 0)) {
       wake.run();
     }
   }

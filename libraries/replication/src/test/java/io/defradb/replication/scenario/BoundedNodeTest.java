@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.replication.LogBatch;
@@ -16,7 +17,9 @@ import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
@@ -275,5 +278,36 @@ class BoundedNodeTest extends RetentionNodes {
       IntStream.range(100 * second, 100 * second + 100).forEach(write);
       run(1);
     }
+  }
+
+  @Test
+  void givenALargeCollectionWithALimit_whenTheNodeStartsAgain_thenItKnowsTheSizeWithoutAScan() {
+    hub.kill();
+    edge.retention()
+        .set(
+            READING,
+            new RetentionPolicy(
+                null, "", 40_000_000, 0, null, List.of(hub.id().toString()), 0, "", Set.of()));
+    var random = new Random(1);
+    IntConsumer write =
+        i -> {
+          byte[] note = new byte[7_500];
+          random.nextBytes(note);
+          edge.replica()
+              .create(
+                  READING,
+                  "{\"note\":\"" + Base64.getEncoder().encodeToString(note) + "\"}",
+                  EncryptionChoice.NONE);
+        };
+    load(0, 11, write);
+    run(30);
+    edge.stop();
+
+    edge.start();
+
+    long reads = edge.disk().countReads(edge.retention()::step);
+
+    assertThat(reads).isLessThan(500);
+    assertThatThrownBy(() -> load(11, 20, write)).hasMessageContaining("size limit");
   }
 }

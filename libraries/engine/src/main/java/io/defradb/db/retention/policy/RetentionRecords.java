@@ -63,7 +63,15 @@ public final class RetentionRecords {
     /** The time of the last eviction, cut or truncation, in epoch microseconds. */
     REMOVED_AT('V'),
     /** The time at which the policy was last changed, in epoch microseconds. */
-    POLICY_SET_AT('W');
+    POLICY_SET_AT('W'),
+    /** The estimated bytes of a collection with a size limit. */
+    SIZE('B'),
+    /** The log position of that estimate. */
+    SIZE_SEQ('Q'),
+    /** The bytes that were added and removed between the last scan and that estimate. */
+    SIZE_DRIFT('H'),
+    /** The {@link #REMOVED_AT} that the estimate includes. A later removal voids it. */
+    SIZE_REMOVED_AT('J');
 
     private final char tag;
 
