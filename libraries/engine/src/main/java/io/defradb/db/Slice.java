@@ -1,5 +1,6 @@
 package io.defradb.db;
 
+import io.defradb.document.DocId;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionField;
@@ -46,4 +47,7 @@ public sealed interface Slice {
    * creation.
    */
   record Amended(CollectionVersion collection) implements Slice {}
+
+  /** All log entries of a document, including entries that its commits do not link to. */
+  record History(DocId docId) implements Slice {}
 }

@@ -7,6 +7,8 @@ import io.defradb.acp.Principal;
 import io.defradb.db.CountingSnapshot;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.feed.Feed;
+import io.defradb.db.feed.FeedState;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexKeys;
 import io.defradb.db.keys.ColumnFamilies;
@@ -14,6 +16,7 @@ import io.defradb.db.log.LogKeys;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.order.OrderMaintainer;
 import io.defradb.db.parallel.IdleCoreExecutor;
+import io.defradb.db.retention.reclaim.Reclaimer;
 import io.defradb.db.retention.removal.Removal;
 import io.defradb.db.txn.DatabaseOptions;
 import io.defradb.db.txn.StoreDatabase;
@@ -21,6 +24,7 @@ import io.defradb.db.write.BlockFactory;
 import io.defradb.db.write.StoreWriter.WriteSettings;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.ddl.CollectionEditor;
+import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -44,6 +48,7 @@ import io.defradb.v019.query.ReferenceSemantics;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -80,6 +85,7 @@ final class OrderedNode implements AutoCloseable {
   private StoreDatabase database;
   private OrderMaintainer maintainer;
   private long reads;
+  private long frames;
   private long writesLeft = Long.MAX_VALUE;
 
   OrderedNode(OrderLimits limits) {
@@ -136,6 +142,24 @@ final class OrderedNode implements AutoCloseable {
               .catalog()
               .shortId(transaction.catalog().requireByName(collection).collectionId()));
     }
+  }
+
+  /** Erases a document, and returns the number of log frames that were read for it. */
+  long erase(String collection, DocId docId) {
+    var feed =
+        new Feed(
+            database,
+            FeedState.open(store, "", new Random(1)),
+            new EventBus(),
+            InstantSource.system());
+    var reclaimer = new Reclaimer(database, store, feed, maintainer, () -> {});
+    String id = database.read(it -> it.catalog().requireByName(collection).collectionId());
+    reclaimer.run();
+    frames = 0;
+    reclaimer.erase(id, List.of(docId));
+    reclaimer.run();
+    assertThat(reclaimer.isScrubbed(id, List.of(docId))).isTrue();
+    return frames;
   }
 
   void updateOrders() {
@@ -251,7 +275,11 @@ final class OrderedNode implements AutoCloseable {
     @Override
     public Snapshot snapshot() {
       return new CountingSnapshot(
-          memory.snapshot(), column -> reads += column.equals(ColumnFamilies.STATE) ? 1 : 0);
+          memory.snapshot(),
+          column -> {
+            reads += column.equals(ColumnFamilies.STATE) ? 1 : 0;
+            frames += column.equals(LogKeys.ENTRIES) ? 1 : 0;
+          });
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.LogCursor;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
+import io.defradb.db.log.LogReader;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.document.DocId;
@@ -65,6 +66,7 @@ class SlicesTest {
         case 2 -> node.expire(LogKeys.IMAGES);
         case 3 -> evict(active.size() / 3);
         case 4 -> {}
+        case 5 -> active.stream().findFirst().ifPresent(this::erase);
         default -> node.updateOrders();
       }
       check(random.nextInt(SITES), random.nextLong(node.database().lastSeq() + 1));
@@ -84,6 +86,39 @@ class SlicesTest {
     }
     assertThat(check(0, 0)).isLessThan(30);
     assertThat(bytes).allMatch(it -> it < bytes.get(0) * 5 / 2);
+  }
+
+  @Test
+  void givenALongLog_whenADocumentIsErased_thenOnlyItsHistoryIsReadAndNoOrderListsItsValue() {
+    create(SITES);
+    IntStream.range(0, 4000).forEach(i -> create(1));
+    IntStream.range(0, 10)
+        .forEach(
+            i -> {
+              check(SITES, 0);
+              node.updateOrders();
+            });
+    DocId docId = active.get(0);
+    assertThat(check(SITES, 0)).isGreaterThan(check(SITES + 1, 0));
+
+    long frames = erase(docId);
+
+    assertThat(check(SITES, 0)).isEqualTo(check(SITES + 1, 0)).isLessThan(30);
+    try (Transaction transaction = node.begin(true);
+        LogReader.Records records = transaction.log().records(0);
+        LogReader.Entries entries = transaction.log().after(0)) {
+      assertThat(entries.stream().filter(it -> docId.equals(it.docId())).map(LogEntry::kind))
+          .containsExactly(LogEntry.Kind.ERASURE);
+      assertThat(frames)
+          .isLessThan(Stream.generate(records::nextFrame).takeWhile(Objects::nonNull).count());
+    }
+  }
+
+  private long erase(DocId docId) {
+    active.remove(docId);
+    sites.remove(docId);
+    changes.values().removeIf(it -> it.docId.equals(docId));
+    return node.erase("Note", docId);
   }
 
   private void create(int site) {

@@ -59,6 +59,9 @@ final class EntryTags {
       if (written != null && entry.kind() == LogEntry.Kind.ACCESS) {
         tags.accept(Tags.ofRights(written.collectionId()));
       }
+      if (docId != null) {
+        tags.accept(Tags.of(docId.text()));
+      }
       ofSender(entry, written, tags);
     } else if (written == null || written.collectionId().equals(collection.collectionId())) {
       if (!order.listsDocuments()) {

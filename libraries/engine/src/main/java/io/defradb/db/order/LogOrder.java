@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * An order that lists log entries, or their documents, under {@link Tags}. It is derived from the
  * log alone, so its entries are never changed.
  *
- * @param collection null for the order of senders and collections
+ * @param collection null for the order of senders, collections and DocIDs
  * @param field the field whose values are the tags; -1 if the documents are listed by their senders
  */
 record LogOrder(String id, @Nullable CollectionVersion collection, int field) implements Order {
@@ -71,7 +71,7 @@ record LogOrder(String id, @Nullable CollectionVersion collection, int field) im
         : entry(tag, entry.seq());
   }
 
-  private static byte[] entry(int tag, long seq) {
+  static byte[] entry(int tag, long seq) {
     byte[] prefix = Tags.prefix(tag);
     return ByteBuffer.allocate(prefix.length + Long.BYTES + 1)
         .put(prefix)

@@ -35,11 +35,16 @@ final class LogOrderUpkeep {
     this.check = check;
   }
 
-  /** Returns the orders in use, each followed by its successor if it has one. */
+  /**
+   * Returns the orders in use, each followed by its successor if it has one. An {@link
+   * OrderErasure} needs the order by DocID beside any other order.
+   */
   static List<LogOrder> wanted(Catalog catalog, Predicate<String> isUsed) {
-    return LogOrder.all(catalog).stream()
+    List<LogOrder> all = LogOrder.all(catalog);
+    boolean isAnyUsed = all.stream().anyMatch(it -> isUsed.test(it.id()));
+    return all.stream()
         .flatMap(it -> Stream.of(it, successor(it)))
-        .filter(it -> isUsed.test(it.id()))
+        .filter(it -> isUsed.test(it.id()) || (isAnyUsed && it.equals(LogOrder.ORIGINS)))
         .toList();
   }
 
@@ -47,17 +52,13 @@ final class LogOrderUpkeep {
     return new LogOrder(SUCCESSOR + order.id(), order.collection(), order.field());
   }
 
-  /**
-   * Takes one step, and returns whether all orders have reached the end of the log.
-   *
-   * @param isErasing whether to drop all entries that name documents
-   */
-  boolean update(List<LogOrder> orders, boolean isErasing) {
+  /** Takes one step, and returns whether all orders have reached the end of the log. */
+  boolean update(List<LogOrder> orders) {
     long now = transaction.log().newestSeq();
     Map<Long, List<OrderUpdate<LogOrder>>> bySeq = new TreeMap<>();
     for (LogOrder order : orders) {
       Manifest manifest = runs.manifest(order.id());
-      if (manifest == null || manifest.seq() > now || (isErasing && order.listsDocuments())) {
+      if (manifest == null || manifest.seq() > now) {
         manifest = Manifest.EMPTY;
       }
       if (manifest.seq() < now) {

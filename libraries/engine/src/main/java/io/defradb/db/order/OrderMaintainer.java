@@ -6,6 +6,8 @@ import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.log.LogReader;
+import io.defradb.document.DocId;
+import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
@@ -13,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,7 +44,7 @@ public final class OrderMaintainer {
   private long generation;
   private long seq;
   private int delayedCalls;
-  private boolean isRebuilding;
+
   private boolean isLogBehind;
   private long sampledSeq;
 
@@ -85,7 +88,6 @@ public final class OrderMaintainer {
       Catalog catalog = transaction.catalog();
       long now = new LogReader(snapshot).newestSeq();
       if (runs == null
-          || isRebuilding
           || isLogBehind
           || !requested.isEmpty()
           || !uncounted.isEmpty()
@@ -114,7 +116,7 @@ public final class OrderMaintainer {
     updateDocumentOrders(open, wanted, catalog, snapshot, now);
     try (Transaction transaction = database.begin(true)) {
       var upkeep = new LogOrderUpkeep(open, transaction, limits, check);
-      isLogBehind = !upkeep.update(ofLog, isRebuilding);
+      isLogBehind = !upkeep.update(ofLog);
       if (!isLogBehind && now - sampledSeq >= limits.logMin()) {
         sampledSeq = now;
         upkeep.replaceOutdated(ofLog);
@@ -139,7 +141,6 @@ public final class OrderMaintainer {
           missing.add(definition);
         }
       } else if (manifest.seq() > now
-          || isRebuilding
           || isOutdated(definition, manifest)
           || now - manifest.seq() > Math.max(manifest.size(), limits.rebuildLag())) {
         missing.add(definition); // the documents are read faster than the log
@@ -205,11 +206,31 @@ public final class OrderMaintainer {
         > Math.max(limits.lagMin(), manifest.size() / 4);
   }
 
-  /** Builds all orders again, so that they have no value of a removed document. */
-  public synchronized void rebuild() {
-    isRebuilding = true;
-    update();
-    isRebuilding = false;
+  /** Removes the values of erased documents from all orders. The log must no longer have them. */
+  public synchronized void erase(String collectionId, Set<DocId> docIds) {
+    update(); // deletes the orders of former types, and the pages that a failure has left
+    RunStore open = Objects.requireNonNull(runs);
+    runs = null;
+    Catalog catalog = database.read(Transaction::catalog);
+    if (catalog.activeById(collectionId).isPresent()) {
+      var erasure = new OrderErasure(open, docIds, check);
+      Predicate<String> exists = id -> open.manifest(id) != null;
+      OrderDefinition.wanted(catalog, exists).values().stream()
+          .filter(it -> it.collection() == catalog.shortId(collectionId))
+          .forEach(erasure::removeDocuments);
+      for (LogOrder order : LogOrderUpkeep.wanted(catalog, exists)) {
+        CollectionVersion collection = order.collection();
+        if (collection == null || !collection.collectionId().equals(collectionId)) {
+          continue;
+        }
+        if (order.listsDocuments()) {
+          erasure.removeDocuments(order);
+        } else {
+          erasure.removeValues(order);
+        }
+      }
+    }
+    runs = open;
   }
 
   private EntryCollector collector(Snapshot snapshot, List<OrderUpdate<OrderDefinition>> updates) {

@@ -3,6 +3,7 @@ package io.defradb.db.order;
 import io.defradb.storage.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +60,13 @@ final class OrderUpdate<T extends Order> {
     writer.finish().ifPresent(runs::add);
     int first = firstToMerge();
     if (first < runs.size()) {
-      merge(first);
+      merge(first, any -> false);
     }
+  }
+
+  /** Writes all runs again without some entries. */
+  void drop(Predicate<byte[]> isDropped) {
+    merge(0, isDropped);
   }
 
   /** Stores the order as of a log entry. */
@@ -94,7 +100,7 @@ final class OrderUpdate<T extends Order> {
     return removals * ENTRIES_PER_REMOVAL > newer ? 0 : first;
   }
 
-  private void merge(int first) {
+  private void merge(int first, Predicate<byte[]> isDropped) {
     List<Run> merged = runs.subList(first, runs.size());
     RunWriter writer = store.newRun();
     try (Snapshot snapshot = store.snapshot()) {
@@ -102,7 +108,7 @@ final class OrderUpdate<T extends Order> {
       merged.forEach(run -> lists.add(new RunReader(snapshot, run, PageCache.NONE, check)));
       var entries = new MergedEntries(lists, Entries.EMPTY, Entries.after(Entries.EMPTY), false);
       for (byte[] entry = entries.nextOrRemoval(); entry != null; entry = entries.nextOrRemoval()) {
-        if (first > 0 || !Entries.isRemoval(entry)) {
+        if ((first > 0 || !Entries.isRemoval(entry)) && !isDropped.test(entry)) {
           writer.add(entry);
         }
       }

@@ -56,6 +56,10 @@ public final class StoreSlices implements Slices {
     if (slice instanceof Slice.Sender sender) {
       return List.of(new LogOrder.Search(LogOrder.ORIGINS, List.of(Tags.of(sender.id()))));
     }
+    if (slice instanceof Slice.History history) {
+      return List.of(
+          new LogOrder.Search(LogOrder.ORIGINS, List.of(Tags.of(history.docId().text()))));
+    }
     if (slice instanceof Slice.Amended amended) {
       return ofCollection(Tags.ofRights(amended.collection().collectionId()));
     }
@@ -191,6 +195,9 @@ public final class StoreSlices implements Slices {
   /** Returns the ranges with the documents of a slice; empty if no order has them. */
   private Optional<List<RangeUnion.Range>> documents(
       CollectionVersion collection, Slice slice, KeyRange keys) {
+    if (slice instanceof Slice.History) {
+      return Optional.empty();
+    }
     if (!(slice instanceof Slice.Partition partition)) {
       byte[] tag =
           Tags.prefix(slice instanceof Slice.Sender sender ? Tags.of(sender.id()) : Tags.AMENDED);

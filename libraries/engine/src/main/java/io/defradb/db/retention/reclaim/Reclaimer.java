@@ -54,7 +54,7 @@ public final class Reclaimer {
   private static final int HELD_CALLS_MAX = 600;
 
   /** The pause after a sweep grows with the log, so that sweeps take a small share of the time. */
-  private static final int SWEPT_PER_CALL = 20_000;
+  private static final int SWEPT_PER_CALL = 40_000;
 
   private final StoreDatabase database;
   private final KeyValueStore store;
@@ -239,7 +239,7 @@ public final class Reclaimer {
       conversion.complete(); // the former index has the digests of erased blocks
       sweep.removeOtherCopies();
       refreshViews();
-      orders.rebuild();
+      sweep.erased().forEach(orders::erase);
       long garbage = garbage();
       beginCompaction();
       store.scrub();

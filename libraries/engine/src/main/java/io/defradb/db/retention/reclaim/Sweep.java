@@ -5,12 +5,12 @@ import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.Catalog;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.EntryCollections;
+import io.defradb.db.Slice;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.log.LogCursor;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogReader;
-import io.defradb.db.log.LogRecord;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PendingCommitStore;
 import io.defradb.db.retention.marker.DocumentMarkers;
@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 final class Sweep {
+  private static final int LOOKED_UP_MAX = 1_000;
+
   private final StoreDatabase database;
   private final PagedRemoval pages;
   private final List<SweptDocument> documents;
@@ -59,17 +61,17 @@ final class Sweep {
 
   /**
    * Deletes the log records of the documents, and those of dropped collections up to an entry.
-   * Returns the number of remaining records.
+   * Returns the number of other entries that were read.
    */
   long removeLog(long droppedUpTo) {
     long kept = 0;
     List<Long> page = new ArrayList<>();
     try (Transaction transaction = database.begin(true);
-        LogReader.Records records = transaction.log().records(0)) {
-      for (LogRecord record = records.next(); record != null; record = records.next()) {
+        LogCursor entries = candidates(transaction, droppedUpTo)) {
+      for (LogEntry entry = entries.next(); entry != null; entry = entries.next()) {
         check.run();
-        if (isRemoved(transaction, record.entries().get(0), droppedUpTo)) {
-          page.add(record.seq());
+        if (isRemoved(transaction, entry, droppedUpTo)) {
+          page.add(entry.seq());
         } else {
           kept++;
         }
@@ -80,6 +82,24 @@ final class Sweep {
     }
     pages.drain(page, (removal, each) -> removal.log().purge(each));
     return kept;
+  }
+
+  /** Evictions alone do not request the index by DocID, which would take a small device's space. */
+  private LogCursor candidates(Transaction transaction, long droppedUpTo) {
+    return droppedUpTo > 0 || documents.size() > LOOKED_UP_MAX || erased().isEmpty()
+        ? transaction.log().after(0)
+        : transaction
+            .slices()
+            .after(0, documents.stream().<Slice>map(it -> new Slice.History(it.docId())).toList());
+  }
+
+  /** Returns the erased documents by the IDs of their collections. */
+  Map<String, Set<DocId>> erased() {
+    return select(true).stream()
+        .collect(
+            Collectors.groupingBy(
+                SweptDocument::collectionId,
+                Collectors.mapping(SweptDocument::docId, Collectors.toSet())));
   }
 
   private boolean isRemoved(Transaction transaction, LogEntry entry, long droppedUpTo) {
@@ -163,11 +183,7 @@ final class Sweep {
     List<PendingCommit> pending = new ArrayList<>();
     try (Transaction transaction = database.begin(true)) {
       Catalog catalog = transaction.catalog();
-      select(true).stream()
-          .collect(
-              Collectors.groupingBy(
-                  SweptDocument::collectionId,
-                  Collectors.mapping(SweptDocument::docId, Collectors.toSet())))
+      erased()
           .forEach(
               (id, docIds) -> {
                 docIds.stream()
