@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +83,7 @@ class FleetOutagesTest {
     injectFaults(FAULTS / 2);
     changeSchemaAndCutPower();
     injectFaults(FAULTS - FAULTS / 2);
+    restoreHubOnBusyCores();
     machines.forEach(workload::pause);
 
     awaitOnBothHubs(workload.acknowledged());
@@ -155,6 +157,31 @@ class FleetOutagesTest {
     hubA.cutPower(random);
     start(List.of(hubA));
     hubA.graphql("{ Reading(limit: 1) { unit } }");
+  }
+
+  /**
+   * A hub that has a backlog and little CPU time must still merge, although reports and status
+   * requests take long.
+   */
+  private void restoreHubOnBusyCores() throws Exception {
+    var isOver = new AtomicBoolean();
+    for (int i = 0; i < 2 * Runtime.getRuntime().availableProcessors(); i++) {
+      new Thread(
+              () -> {
+                while (!isOver.get()) {
+                  Thread.onSpinWait();
+                }
+              })
+          .start();
+    }
+    try {
+      restore(hubA);
+      start(List.of(hubA));
+      workload.resume(hubA);
+      awaitOnBothHubs(workload.acknowledged());
+    } finally {
+      isOver.set(true);
+    }
   }
 
   /** Lets up to four machines fail together, until there have been that many faults. */

@@ -24,6 +24,7 @@ import io.defradb.replication.job.replicator.SentDocuments.SentDocument;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -392,9 +393,20 @@ public final class Backlog {
   private @Nullable Instant oldest(Set<DocId> found) {
     CommitReader commits = transaction.commits();
     List<Instant> times = new ArrayList<>();
-    found.stream()
+    counted().entrySet().stream()
         .limit(DATED_MAX)
-        .flatMap(docId -> commits.compositeHeads(docId).stream().flatMap(List::stream))
+        .flatMap(
+            it ->
+                transaction
+                    .catalog()
+                    .activeById(it.getValue())
+                    .flatMap(collection -> commits.tip(collection, it.getKey()))
+                    .stream())
+        .min(
+            Comparator.comparingLong(
+                CommitReader.Tip::seq)) // each look-up of a commit decrypts a frame
+        .stream()
+        .flatMap(tip -> tip.heads().stream())
         .flatMap(head -> commits.entry(head).stream())
         .forEach(entry -> times.add(entry.time()));
     long from =
