@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -398,16 +399,11 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
         body == null
             ? HttpRequest.BodyPublishers.noBody()
             : HttpRequest.BodyPublishers.ofByteArray(body);
-    var request =
-        client
-            .request(URI.create(address + path))
-            .timeout(settings.requestTimeout())
-            .method(method, publisher);
-    String token = settings.bearerToken().get();
-    if (!token.isEmpty()) {
-      request.header("Authorization", "Bearer " + token);
-    }
-    return request.build();
+    return client
+        .request(URI.create(address + path))
+        .timeout(settings.requestTimeout())
+        .method(method, publisher)
+        .build();
   }
 
   /** Sends a request, in a transaction if there is one that includes it. */
@@ -451,14 +447,45 @@ public final class DefraClient implements ObjectStore, AutoCloseable {
     T read(HttpResponse<?> head, InputStream body) throws IOException;
   }
 
+  /** Sends a request with a token, and once more if another node has taken the address. */
+  private HttpResponse<InputStream> send(
+      HttpRequest request, HttpResponse.BodyHandler<InputStream> handler)
+      throws InterruptedException {
+    if (!(settings.bearerToken() instanceof NodeTokens tokens)) {
+      return send(request, settings.bearerToken().get(), handler);
+    }
+    String node = tokens.lastNode();
+    HttpResponse<InputStream> answer = send(request, tokens.forLastNode(), handler);
+    Optional<String> renewed =
+        answer.statusCode() == 401 || answer.statusCode() == 403
+            ? tokens.afterRejection(node)
+            : Optional.empty();
+    if (renewed.isEmpty()) {
+      return answer;
+    }
+    try {
+      answer.body().close();
+    } catch (IOException e) {
+      throw unavailable(e);
+    }
+    return send(request, renewed.get(), handler);
+  }
+
   /**
    * Sends a request and waits in this thread: the asynchronous API would start a thread per request
    * on two cores.
    */
-  private <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> handler)
+  private <T> HttpResponse<T> send(
+      HttpRequest request, String token, HttpResponse.BodyHandler<T> handler)
       throws InterruptedException {
+    HttpRequest sent =
+        token.isEmpty()
+            ? request
+            : HttpRequest.newBuilder(request, (name, value) -> true)
+                .header("Authorization", "Bearer " + token)
+                .build();
     try {
-      return client.checked(client.http.send(request, handler));
+      return client.checked(client.http.send(sent, handler));
     } catch (IOException e) {
       throw unavailable(e);
     }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,7 +26,10 @@ public final class NodeTokens implements Supplier<String> {
   /** The path below the API at which a node shows its identity to anonymous callers. */
   public static final String IDENTITY_PATH = "/node/identity";
 
-  /** How long a DID is cached. A new node takes about twice as long to take over an address. */
+  /**
+   * How long {@link #get} caches a DID. A new node takes about twice as long to take over an
+   * address.
+   */
   private static final long CACHED_MILLIS = 250;
 
   private static final Pattern DID = Pattern.compile("\"DID\"\\s*:\\s*\"([\\w:]+)\"");
@@ -104,7 +108,35 @@ public final class NodeTokens implements Supplier<String> {
       cached = new Known(node(lookup.get()), clock.instant());
       known = cached;
     }
+    return mint(cached);
+  }
+
+  private String mint(Known cached) {
     return BearerTokens.mint(identity, audience, clock.instant(), lifetime, account, cached.node);
+  }
+
+  /**
+   * Returns a token for the node that was found last, for a caller that uses {@link
+   * #afterRejection}.
+   */
+  String forLastNode() {
+    Known cached = known;
+    return cached == null || cached.node == null ? get() : mint(cached);
+  }
+
+  /** Returns the DID that was found last. */
+  @Nullable String lastNode() {
+    Known cached = known;
+    return cached == null ? null : cached.node;
+  }
+
+  /** Looks the DID up again, and returns a new token if another node has taken the address. */
+  Optional<String> afterRejection(@Nullable String formerNode) {
+    var current = new Known(node(lookup.get()), clock.instant());
+    known = current;
+    return formerNode == null || formerNode.equals(current.node)
+        ? Optional.empty()
+        : Optional.of(mint(current));
   }
 
   /**
