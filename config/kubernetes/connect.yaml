@@ -13,6 +13,9 @@ spec:
   statusStorageTopic: defradb-connect-status
   config:
     exactly.once.source.support: enabled
+  template:
+    pod:
+      tmpDirSizeLimit: 2Gi # the Iceberg connector writes each upload there first
   build:
     output: {type: docker, image: registry.example/defradb-connect:0.4.0}
     plugins:

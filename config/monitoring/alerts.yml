@@ -212,3 +212,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "defradb-compare at {{ $labels.instance }} does not respond"
+  - name: iceberg
+    rules:
+      - alert: TableBehind
+        # Keep the limit well above iceberg.control.commit.interval-ms.
+        expr: defradb_connector_iceberg_milli_seconds_behind_topic > 600000
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "A table of {{ $labels.connector }} lacks records that are {{ $value }} ms old"

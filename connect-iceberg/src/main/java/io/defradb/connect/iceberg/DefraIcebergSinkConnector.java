@@ -45,7 +45,9 @@ public final class DefraIcebergSinkConnector extends SinkConnector {
     List<ConfigValue> values = config().validate(proposed);
     if (values.stream().allMatch(value -> value.errorMessages().isEmpty())) {
       try {
-        new IcebergSettings(proposed).requireSupport();
+        var parsed = new IcebergSettings(proposed);
+        parsed.requireSupport();
+        CatalogProbe.requireAccess(parsed);
       } catch (ConfigException e) {
         String message = String.valueOf(e.getMessage());
         // Connect shows only the errors of declared settings.

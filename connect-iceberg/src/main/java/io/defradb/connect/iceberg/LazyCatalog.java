@@ -22,7 +22,7 @@ public final class LazyCatalog implements Supplier<Catalog>, AutoCloseable {
 
   private final String name;
   private final Map<String, String> properties;
-  private @Nullable Catalog catalog;
+  private volatile @Nullable Catalog catalog;
 
   public LazyCatalog(String name, Map<String, String> settings) {
     this.name = name;
@@ -36,7 +36,7 @@ public final class LazyCatalog implements Supplier<Catalog>, AutoCloseable {
   }
 
   @Override
-  public Catalog get() {
+  public synchronized Catalog get() {
     if (catalog == null) {
       // DriverManager searches once per process, and may have done so for another plugin.
       ServiceLoader.load(Driver.class, LazyCatalog.class.getClassLoader()).forEach(driver -> {});

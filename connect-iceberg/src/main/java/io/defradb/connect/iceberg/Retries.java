@@ -2,6 +2,7 @@ package io.defradb.connect.iceberg;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -12,6 +13,9 @@ final class Retries {
   private static final Logger LOG = LoggerFactory.getLogger(Retries.class);
   private static final long FIRST_BACKOFF_NANOS = Duration.ofMillis(200).toNanos();
   private static final long BACKOFF_NANOS_MAX = Duration.ofSeconds(30).toNanos();
+
+  /** A rejected login is retried briefly, because a token may be about to be renewed. */
+  private static final long REJECTED_NANOS_MAX = Duration.ofSeconds(30).toNanos();
 
   private final String activity;
   private final Duration timeout;
@@ -52,6 +56,13 @@ final class Retries {
       long start = outage == null ? now : outage.startNanos();
       if (Duration.ofNanos(now - start).compareTo(timeout) >= 0) {
         throw new ConnectException(activity + " failed: " + e.getMessage(), e);
+      }
+      Optional<String> rejection = CatalogProbe.findRejection(e);
+      if (rejection.isPresent() && now - start >= REJECTED_NANOS_MAX) {
+        throw new ConnectException(
+            "%s failed: %s. Check the logins and the warehouse in iceberg.catalog.*: %s"
+                .formatted(activity, e.getMessage(), rejection.get()),
+            e);
       }
       LOG.warn("{} failed and is retried", activity, e);
       outage =

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -32,8 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Distributes the records of a task among its topics, and decides when they commit. All work is
- * done in the task's thread, in slices that end long before the consumer must poll again.
+ * Distributes the records of a task among its topics, and decides when they commit. All work except
+ * maintenance is done in the task's thread, in slices that end long before the consumer must poll
+ * again.
  */
 final class StartedTask {
   private static final Logger LOG = LoggerFactory.getLogger(StartedTask.class);
@@ -51,6 +54,12 @@ final class StartedTask {
   private final Broker broker;
   private final DeletedTopics deletedTopics;
   private final Map<String, TopicSink> topics = new HashMap<>();
+  private final Executor maintaining;
+
+  /** The tables outlast a rebalance, which usually returns their topics to this task. */
+  private final Map<String, CurrentStateTable> tables = new HashMap<>();
+
+  private boolean hasOpened;
 
   /** The assigned partitions whose offsets are still to be read from their tables. */
   private final Set<TopicPartition> unplaced = new HashSet<>();
@@ -76,7 +85,12 @@ final class StartedTask {
    * @param isFirst whether this task does the checks that concern the whole connector
    */
   StartedTask(
-      IcebergSettings settings, SinkTaskContext context, IcebergMetrics metrics, boolean isFirst) {
+      IcebergSettings settings,
+      SinkTaskContext context,
+      IcebergMetrics metrics,
+      boolean isFirst,
+      Executor maintaining) {
+    this.maintaining = maintaining;
     this.settings = settings;
     this.context = context;
     this.metrics = metrics;
@@ -92,6 +106,11 @@ final class StartedTask {
 
   void open(Collection<TopicPartition> partitions) {
     partitions.forEach(partition -> topics.computeIfAbsent(partition.topic(), this::newSink));
+    hasOpened = true;
+    tables.entrySet().stream()
+        .filter(it -> !topics.containsKey(it.getKey()))
+        .forEach(it -> it.getValue().unload());
+    tables.keySet().retainAll(topics.keySet());
     unplaced.addAll(partitions);
     if (!isRepeated) { // Connect seeks before it fetches, but keeps the records that it repeats.
       place();
@@ -102,6 +121,7 @@ final class StartedTask {
     context.timeout(POLL_MILLIS); // Connect then calls again even if no record arrives.
     long end = System.nanoTime() + SLICE.toNanos();
     BooleanSupplier hasTime = () -> System.nanoTime() - end < 0;
+    showDelay(records);
     try {
       if (isEnding()) {
         end(hasTime);
@@ -117,7 +137,7 @@ final class StartedTask {
           context.requestCommit();
         }
       }
-      names.forEach(topic -> run(topic, sink -> sink.maintain(hasTime)));
+      names.forEach(topic -> run(topic, TopicSink::maintain));
       deletedTopics.step(names);
       if (failed.containsAll(topics.keySet())) {
         end(hasTime);
@@ -256,6 +276,7 @@ final class StartedTask {
                 sink.close(closed);
                 if (sink.committed().isEmpty()
                     && unplaced.stream().noneMatch(it -> it.topic().equals(topic))) {
+                  sink.stop();
                   topics.remove(topic);
                   deletedTopics.suspect(topic);
                 }
@@ -265,23 +286,32 @@ final class StartedTask {
   }
 
   void stop() {
+    topics.values().forEach(TopicSink::stop);
     metrics.close();
     catalog.close();
     broker.close();
   }
 
-  private TopicSink newSink(String topic) {
+  private CurrentStateTable newTable(String topic) {
     TableIdentifier name = settings.tableOf(topic);
     var table =
         new CurrentStateTable(
             catalog, name, topic, settings.optionsOf(name), cache, metrics.tables());
+    if (hasOpened) {
+      table.postponeOrphanRemoval();
+    }
+    return table;
+  }
+
+  private TopicSink newSink(String topic) {
     return new TopicSink(
         topic,
-        table,
+        tables.computeIfAbsent(topic, this::newTable),
         settings,
         broker,
         new DeadLetters(context.errantRecordReporter(), metrics),
-        metrics);
+        metrics,
+        maintaining);
   }
 
   private boolean isFull() {
@@ -293,6 +323,16 @@ final class StartedTask {
         .filter(topic -> !failed.contains(topic))
         .mapToLong(topic -> sink(topic).bufferedBytes())
         .sum();
+  }
+
+  /** Counts a delivery before it is taken, because the table may be unavailable. */
+  private void showDelay(Collection<SinkRecord> delivered) {
+    metrics.setOldestRecord(
+        LongStream.concat(
+                delivered.stream().mapToLong(TopicSink::millis),
+                topics.values().stream().mapToLong(TopicSink::oldestRecordMillis))
+            .min()
+            .orElse(Long.MAX_VALUE));
   }
 
   private void showBuffer() {

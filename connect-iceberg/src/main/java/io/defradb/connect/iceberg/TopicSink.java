@@ -15,8 +15,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -38,13 +40,15 @@ final class TopicSink {
   private final DeadLetters deadLetters;
   private final IcebergMetrics metrics;
   private final Retries writes;
-  private final Retries upkeep;
+  private final Retries sweeps;
+  private final TableUpkeep upkeep;
   private final Batch batch = new Batch();
 
   /** The partitions that were resumed at a stored offset, and have delivered no record since. */
   private final Set<Integer> resumed = new HashSet<>();
 
   private OptionalLong oldestNanos = OptionalLong.empty();
+  private long oldestRecordMillis = Long.MAX_VALUE;
   private long maintenanceDueNanos = System.nanoTime();
 
   TopicSink(
@@ -53,7 +57,8 @@ final class TopicSink {
       IcebergSettings settings,
       Broker broker,
       DeadLetters deadLetters,
-      IcebergMetrics metrics) {
+      IcebergMetrics metrics,
+      Executor maintaining) {
     this.name = settings.tableOf(topic).toString();
     this.table = table;
     this.interval = settings.commitInterval();
@@ -67,7 +72,13 @@ final class TopicSink {
           table.unload();
         };
     this.writes = new Retries("Writing the table " + name, settings.retryTimeout(), onFailure);
-    this.upkeep = new Retries("Maintaining the table " + name, settings.retryTimeout(), onFailure);
+    this.sweeps = new Retries("Maintaining the table " + name, settings.retryTimeout(), onFailure);
+    this.upkeep =
+        new TableUpkeep(
+            table,
+            new Retries(
+                "Maintaining the table " + name, settings.retryTimeout(), metrics::countRetry),
+            maintaining);
   }
 
   /** Begins partitions, and returns their first offsets; empty if the table is unavailable. */
@@ -132,6 +143,7 @@ final class TopicSink {
       }
     }
     batch.advance(record.originalKafkaPartition(), record.originalKafkaOffset() + 1);
+    oldestRecordMillis = Math.min(oldestRecordMillis, millis(record));
     noteChange();
     return true;
   }
@@ -172,6 +184,7 @@ final class TopicSink {
     if (oldestNanos.isEmpty() || !writes.attempt(() -> write(hasTime))) {
       return false;
     }
+    oldestRecordMillis = Long.MAX_VALUE;
     oldestNanos = OptionalLong.empty();
     maintenanceDueNanos = System.nanoTime();
     return true;
@@ -183,21 +196,19 @@ final class TopicSink {
     return table.write(batch, hasTime);
   }
 
-  /**
-   * Does the maintenance that is due. It takes at least one step, so that a backlog cannot stop it.
-   */
-  void maintain(BooleanSupplier hasTime) {
-    if (System.nanoTime() - maintenanceDueNanos >= 0) {
-      upkeep.attempt(() -> maintainFor(hasTime));
+  /** Starts the maintenance that is due, and sweeps. */
+  void maintain() {
+    boolean isDue = System.nanoTime() - maintenanceDueNanos >= 0;
+    if (isDue) {
+      upkeep.request();
+    }
+    upkeep.poll();
+    if (isDue) {
+      sweeps.attempt(this::sweep);
     }
   }
 
-  private boolean maintainFor(BooleanSupplier hasTime) throws IOException {
-    while (table.maintain()) {
-      if (!hasTime.getAsBoolean()) {
-        return false;
-      }
-    }
+  private boolean sweep() throws IOException {
     table.requireOffsets(batch.starts());
     if (table.hasPendingSweep()) {
       losses.checkTopicId();
@@ -223,8 +234,13 @@ final class TopicSink {
       resumed.remove(partition.partition());
     }
     if (batch.starts().isEmpty()) {
-      table.unload();
+      table.reload();
     }
+  }
+
+  /** Ends the maintenance. */
+  void stop() {
+    upkeep.close();
   }
 
   /** Returns the offsets up to which the table is known to have each open partition. */
@@ -239,5 +255,16 @@ final class TopicSink {
   /** Returns the {@link System#nanoTime} at which the oldest record of the batch arrived. */
   OptionalLong oldestNanos() {
     return oldestNanos;
+  }
+
+  /**
+   * Returns the timestamp of the oldest record in the batch; the greatest value if there is none.
+   */
+  long oldestRecordMillis() {
+    return oldestRecordMillis;
+  }
+
+  static long millis(SinkRecord record) {
+    return Objects.requireNonNullElse(record.timestamp(), Long.MAX_VALUE);
   }
 }

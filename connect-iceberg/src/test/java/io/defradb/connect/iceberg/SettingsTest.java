@@ -81,7 +81,17 @@ class SettingsTest {
         .path("config")
         .properties()
         .forEach(setting -> settings.put(setting.getKey(), setting.getValue().asText()));
+    settings.put("iceberg.catalog.uri", LossyDriver.url("sample"));
     assertThat(errors(settings)).isEmpty();
+  }
+
+  @Test
+  void givenARouter_whenValidated_thenTheErrorNamesTheSettingForRoutes() {
+    Map<String, String> settings = new HashMap<>(VALID);
+    settings.put("transforms", "route");
+    settings.put("transforms.route.type", "org.apache.kafka.connect.transforms.RegexRouter");
+
+    assertThat(errors(settings)).singleElement().asString().contains("route-regex");
   }
 
   @Test

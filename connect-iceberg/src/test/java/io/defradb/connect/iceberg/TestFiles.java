@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.iceberg.io.FileInfo;
@@ -20,8 +21,11 @@ public final class TestFiles implements SupportsPrefixOperations {
 
   static volatile boolean rejectsListing;
 
+  static final AtomicLong READS = new AtomicLong();
+
   @Override
   public InputFile newInputFile(String location) {
+    READS.incrementAndGet();
     return org.apache.iceberg.Files.localInput(location);
   }
 

@@ -22,7 +22,7 @@ import org.apache.kafka.connect.sink.SinkTaskContext;
  * Drives a task as a worker does: it seeks where the task says, and repeats rejected deliveries.
  */
 final class TestTask implements SinkTaskContext {
-  final DefraIcebergSinkTask task = new DefraIcebergSinkTask();
+  final DefraIcebergSinkTask task;
   final Map<TopicPartition, Long> positions = new LinkedHashMap<>();
   private final Map<TopicPartition, Long> seeks = new HashMap<>();
   private final Map<TopicPartition, List<SinkRecord>> assigned = new HashMap<>();
@@ -34,6 +34,11 @@ final class TestTask implements SinkTaskContext {
    * Starts a task. {@code deadLetters} receives the errors of rejected records, unless it is null.
    */
   TestTask(Map<String, String> settings, List<String> deadLetters) {
+    this(new DefraIcebergSinkTask(Runnable::run), settings, deadLetters);
+  }
+
+  TestTask(DefraIcebergSinkTask task, Map<String, String> settings, List<String> deadLetters) {
+    this.task = task;
     this.settings = settings;
     this.deadLetters = deadLetters;
     task.initialize(this);

@@ -29,6 +29,7 @@ final class TestTopic {
           .field("seq", Schema.INT64_SCHEMA)
           .field("cid", Schema.STRING_SCHEMA)
           .field("snapshot", Schema.OPTIONAL_STRING_SCHEMA)
+          .field("group", Schema.OPTIONAL_STRING_SCHEMA)
           .build();
 
   final String name;

@@ -36,7 +36,8 @@ public sealed interface Change {
       long millis,
       String cid,
       @Nullable Struct document,
-      boolean isFirstSnapshot)
+      boolean isFirstSnapshot,
+      boolean isOfNamedGroup)
       implements Change {
 
     /** Creates a change that does not belong to a first snapshot. */
@@ -51,7 +52,9 @@ public sealed interface Change {
         long millis,
         String cid,
         @Nullable Struct document) {
-      this(partition, offset, docId, feed, isPartial, seq, isRead, millis, cid, document, false);
+      this(
+          partition, offset, docId, feed, isPartial, seq, isRead, millis, cid, document, false,
+          false);
     }
 
     /** Returns the delete that a tombstone without headers means. It counts in every feed. */

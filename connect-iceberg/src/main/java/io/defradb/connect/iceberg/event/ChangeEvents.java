@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses the envelopes and tombstones that the DefraDB source connector writes. */
 public final class ChangeEvents {
+  /** The column with the group of hubs that has sent the last event of a row. */
+  public static final String GROUP = "__group";
+
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Set<String> INITIAL_SNAPSHOT = Set.of("first", "true", "last");
 
@@ -83,8 +87,16 @@ public final class ChangeEvents {
         field(source, "cid") instanceof String cid ? cid : "",
         op.equals("d")
             ? null
-            : OmittedValues.mark(record, required(record.value(), "after", Struct.class)),
-        op.equals("r") && isFirstSnapshot(record, source));
+            : OmittedValues.mark(
+                record, withGroup(required(record.value(), "after", Struct.class), source)),
+        op.equals("r") && isFirstSnapshot(record, source),
+        !Objects.toString(header(record, "defradb.group"), "").isEmpty());
+  }
+
+  private static Struct withGroup(Struct document, Struct source) {
+    return field(source, "group") instanceof String group
+        ? AddedField.add(document, GROUP, Schema.OPTIONAL_STRING_SCHEMA, group)
+        : document;
   }
 
   /** Returns false for the records of earlier releases, which mark no snapshot as repeated. */

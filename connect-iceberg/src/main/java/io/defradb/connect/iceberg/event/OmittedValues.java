@@ -3,7 +3,6 @@ package io.defradb.connect.iceberg.event;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
-import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
@@ -32,16 +31,7 @@ public final class OmittedValues {
               + FIELD
               + " is in the way of their list: exclude that field in the source connector");
     }
-    SchemaBuilder schema = SchemaBuilder.struct();
-    if (document.schema().parameters() != null) {
-      schema.parameters(document.schema().parameters());
-    }
-    document.schema().fields().forEach(field -> schema.field(field.name(), field.schema()));
-    var marked = new Struct(schema.field(FIELD, NAMES).build());
-    for (Field field : document.schema().fields()) {
-      marked.put(field.name(), document.getWithoutDefault(field.name()));
-    }
-    return marked.put(FIELD, omitted);
+    return AddedField.add(document, FIELD, NAMES, omitted);
   }
 
   private static List<String> names(SinkRecord record) {

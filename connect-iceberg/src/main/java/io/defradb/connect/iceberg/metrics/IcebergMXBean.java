@@ -32,4 +32,7 @@ public interface IcebergMXBean {
 
   /** Returns for how long the oldest change that is not committed has waited in the task. */
   long getMilliSecondsUncommitted();
+
+  /** Returns the age of the oldest delivered record that its table lacks, by its timestamp. */
+  long getMilliSecondsBehindTopic();
 }

@@ -30,6 +30,7 @@ public final class IcebergMetrics implements IcebergMXBean, AutoCloseable {
   private final AtomicLong deadLetters = new AtomicLong();
   private final AtomicLong retries = new AtomicLong();
   private volatile long bufferedBytes;
+  private volatile long oldestRecordMillis = Long.MAX_VALUE;
   private volatile OptionalLong oldestNanos = OptionalLong.empty();
   private @Nullable ObjectName name;
 
@@ -67,6 +68,15 @@ public final class IcebergMetrics implements IcebergMXBean, AutoCloseable {
 
   public void countDeadLetter() {
     deadLetters.incrementAndGet();
+  }
+
+  public void setOldestRecord(long timestamp) {
+    oldestRecordMillis = timestamp;
+  }
+
+  @Override
+  public long getMilliSecondsBehindTopic() {
+    return Math.max(0, System.currentTimeMillis() - oldestRecordMillis);
   }
 
   public void countRetry() {

@@ -60,6 +60,11 @@ final class PluginGauges {
       add(metrics, "buffered-bytes", "Heap of the collected changes.", task::getBufferedBytes);
       add(
           metrics,
+          "lag-ms",
+          "Age of the oldest record that its table lacks.",
+          task::getMilliSecondsBehindTopic);
+      add(
+          metrics,
           "uncommitted-ms",
           "Wait of the oldest collected change.",
           task::getMilliSecondsUncommitted);

@@ -104,6 +104,14 @@ public final class IcebergSettings {
           IcebergConfigDef.CATALOG_URI,
           "Databricks does not support the position deletes by which this connector replaces rows: use another catalog");
     }
+    for (String alias : originals.getOrDefault("transforms", "").split(",", -1)) {
+      String key = "transforms." + alias.strip() + ".type";
+      if (originals.getOrDefault(key, "").strip().matches(".*\\.(Regex|Timestamp)Router")) {
+        throw invalid(
+            key,
+            "a router has no effect, because each table stores the offsets of its original topic: use iceberg.table.TABLE.route-regex");
+      }
+    }
     String gc = PROPERTIES_PREFIX + TableProperties.GC_ENABLED;
     if (!Boolean.parseBoolean(originals.getOrDefault(gc, "true"))) {
       throw invalid(gc, "snapshots would never expire, and no erasure could be completed");

@@ -2,6 +2,9 @@ package io.defradb.connect.iceberg.table;
 
 import java.io.IOException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.apache.iceberg.Table;
 
@@ -12,14 +15,25 @@ final class Commits {
 
   private final Table live;
   private final TableCounters counters;
-  private int abandoned;
+  private final Turns turns;
+
+  /**
+   * Keeps the writer and the maintenance of one table from colliding, and counts their collisions
+   * with others.
+   */
+  record Turns(Lock lock, AtomicInteger abandoned) {
+    Turns() {
+      this(new ReentrantLock(true), new AtomicInteger());
+    }
+  }
 
   /** Work that is planned on one version. */
   interface Attempt<T> {
     T on(TableVersion version) throws IOException;
   }
 
-  Commits(Table live, TableCounters counters) {
+  Commits(Table live, TableCounters counters, Turns turns) {
+    this.turns = turns;
     this.live = live;
     this.counters = counters;
   }
@@ -36,10 +50,10 @@ final class Commits {
   <T> T retry(Attempt<T> attempt) throws IOException {
     for (int number = 1; ; number++) {
       try {
-        return attempt.on(latest());
+        return inTurn(attempt);
       } catch (ConflictException e) {
         counters.conflicts().incrementAndGet();
-        abandoned++;
+        turns.abandoned.incrementAndGet();
         if (number == ATTEMPTS_MAX) {
           throw e;
         }
@@ -48,13 +62,22 @@ final class Commits {
     }
   }
 
+  private <T> T inTurn(Attempt<T> attempt) throws IOException {
+    turns.lock.lock();
+    try {
+      return attempt.on(latest());
+    } finally {
+      turns.lock.unlock();
+    }
+  }
+
   /** Returns the number of attempts since {@link #resetAbandoned} that have left their files. */
   int abandoned() {
-    return abandoned;
+    return turns.abandoned.get();
   }
 
   void resetAbandoned() {
-    abandoned = 0;
+    turns.abandoned.set(0);
   }
 
   /** Commits a snapshot that changes only the position. */

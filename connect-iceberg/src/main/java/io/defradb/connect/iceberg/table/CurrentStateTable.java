@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An Iceberg table with the current documents of the collection in one topic. A method that fails
- * because of the catalog or the storage may be called again. Not thread-safe.
+ * because of the catalog or the storage may be called again. One thread may call {@link #maintain}
+ * while another thread calls the other methods.
  */
 public final class CurrentStateTable {
   private static final int MAPPINGS_MAX = 100;
@@ -40,7 +41,13 @@ public final class CurrentStateTable {
   private final Sweep sweep;
   private final UnmarkedSnapshots unmarked;
   private final Map<Schema, RowMapping> mappings = new HashMap<>();
+  private final Commits.Turns turns = new Commits.Turns();
   private @Nullable Commits commits;
+
+  /** A second instance of the table, because a catalog's table is not thread-safe. */
+  private volatile @Nullable Commits maintained;
+
+  private String cachedName = "";
 
   /** Whether the name and the catalog of the loaded table were recorded. */
   private boolean isRecorded;
@@ -176,6 +183,7 @@ public final class CurrentStateTable {
       batch.postpone();
       return true;
     }
+    cachedName = table.live().name();
     var upsert = new Upsert(table, topic, batch, cache, options.feeds(), unmarked, counters);
     Upsert.Outcome outcome = upsert.step();
     while (outcome == Upsert.Outcome.PREPARING) {
@@ -193,8 +201,17 @@ public final class CurrentStateTable {
 
   /** Does one step of maintenance, and returns whether another one may be due. */
   public boolean maintain() throws IOException {
-    Commits table = load();
-    return table != null && maintenance.step(table);
+    Commits known = maintained;
+    maintained = null; // a failure has the table loaded again
+    Commits table = known == null ? find() : known;
+    boolean isMore = table != null && maintenance.step(table);
+    maintained = table;
+    return isMore;
+  }
+
+  /** Leaves the search for unused files to the next hourly run, because it reads every snapshot. */
+  public void postponeOrphanRemoval() {
+    maintenance.postponeOrphans();
   }
 
   /** Returns whether a snapshot has ended whose sweep is still to be done. */
@@ -214,9 +231,15 @@ public final class CurrentStateTable {
 
   /** Releases the table's memory. The next call loads the table from the catalog again. */
   public void unload() {
-    if (commits != null) {
-      cache.retain(commits.live().name(), location -> false);
-    }
+    cache.retain(cachedName, location -> false);
+    reload();
+  }
+
+  /**
+   * Makes the next call load the table from the catalog again. The keys of its files stay cached.
+   */
+  public void reload() {
+    maintained = null;
     commits = null;
     isRecorded = false;
     mappings.clear();
@@ -272,7 +295,7 @@ public final class CurrentStateTable {
   private Commits loadOrCreate(List<Field> fields) {
     Commits table = load();
     if (table == null) {
-      table = new Commits(NewTable.create(catalog.get(), name, fields, options), counters);
+      table = new Commits(NewTable.create(catalog.get(), name, fields, options), counters, turns);
       commits = table;
     }
     return table;
@@ -280,15 +303,19 @@ public final class CurrentStateTable {
 
   private @Nullable Commits load() {
     if (commits == null) {
-      try {
-        commits =
-            new Commits(
-                TableCopies.requireOriginal(catalog.get(), name, catalog.get().loadTable(name)),
-                counters);
-      } catch (NoSuchTableException | NoSuchNamespaceException e) {
-        return null;
-      }
+      commits = find();
     }
     return commits;
+  }
+
+  private @Nullable Commits find() {
+    try {
+      return new Commits(
+          TableCopies.requireOriginal(catalog.get(), name, catalog.get().loadTable(name)),
+          counters,
+          turns);
+    } catch (NoSuchTableException | NoSuchNamespaceException e) {
+      return null;
+    }
   }
 }

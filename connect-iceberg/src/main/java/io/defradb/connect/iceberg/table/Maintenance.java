@@ -74,9 +74,13 @@ final class Maintenance {
             reasonToKeep.get());
       }
       commits.resetAbandoned();
-      orphansDueNanos = System.nanoTime() + ORPHANS_INTERVAL.toNanos();
+      postponeOrphans();
     }
     return false;
+  }
+
+  void postponeOrphans() {
+    orphansDueNanos = System.nanoTime() + ORPHANS_INTERVAL.toNanos();
   }
 
   /** Removes orphans if the files can be listed. Orphans cost only space until an erasure. */

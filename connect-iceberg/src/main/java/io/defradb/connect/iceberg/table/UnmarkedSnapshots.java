@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Warns if a source sends a first snapshot to a table that already has rows. The source has then
  * lost its offsets at a node that does not know its publication, so it sends neither deletes nor
- * markers. The writer does not stop, because a new group of hubs and a source that repeats records
- * after a crash look the same. Not thread-safe.
+ * markers. The writer does not stop, because a source that repeats records after a crash looks the
+ * same. Not thread-safe.
  */
 final class UnmarkedSnapshots {
   private static final Logger LOG = LoggerFactory.getLogger(UnmarkedSnapshots.class);
@@ -52,6 +52,7 @@ final class UnmarkedSnapshots {
     Position position = version.position();
     return !version.files().isEmpty()
         && reads.stream()
+            .filter(it -> !it.isOfNamedGroup()) // a further group replaces no feed
             .map(Change.Write::feed)
             .anyMatch(feed -> !feed.equals(position.feed()) && !position.spans().containsKey(feed));
   }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
@@ -47,6 +48,23 @@ final class PluginLoader extends ClassLoader {
   static <T> T create(Class<? extends T> original, Class<T> api) {
     try {
       return api.cast(INSTANCE.loadClass(original.getName()).getConstructor().newInstance());
+    } catch (ReflectiveOperationException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /**
+   * Creates an instance that does its background work in the caller's thread, so that a seed
+   * repeats.
+   */
+  static <T> T createWithoutThread(Class<? extends T> original, Class<T> api) {
+    Executor caller = Runnable::run;
+    try {
+      return api.cast(
+          INSTANCE
+              .loadClass(original.getName())
+              .getConstructor(Executor.class)
+              .newInstance(caller));
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

@@ -79,7 +79,7 @@ public final class SinkWorker implements SinkTaskContext {
 
   private SinkTask started() {
     if (task == null) {
-      task = PluginLoader.create(DefraIcebergSinkTask.class, SinkTask.class);
+      task = PluginLoader.createWithoutThread(DefraIcebergSinkTask.class, SinkTask.class);
       task.initialize(this);
       task.start(settings);
     }

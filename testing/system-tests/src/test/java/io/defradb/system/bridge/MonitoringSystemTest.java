@@ -219,7 +219,8 @@ class MonitoringSystemTest {
       JsonNode alerts =
           json.valueToTree(new Yaml(new SafeConstructor(new LoaderOptions())).load(reader));
       for (JsonNode group : alerts.path("groups")) {
-        if (!group.path("name").asText().equals("lake")) { // The tests of the comparison cover it.
+        // The tests of the comparison and of the Iceberg connector cover their groups.
+        if (!Set.of("lake", "iceberg").contains(group.path("name").asText())) {
           group.findValues("expr").forEach(expression -> expressions.add(expression.asText()));
         }
       }

@@ -1,0 +1,64 @@
+package io.defradb.connect.iceberg;
+
+import io.defradb.connect.iceberg.settings.IcebergSettings;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.iceberg.exceptions.ForbiddenException;
+import org.apache.iceberg.exceptions.NotAuthorizedException;
+import org.apache.kafka.common.config.ConfigException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells wrong settings of the catalog and the storage from their outages. */
+final class CatalogProbe {
+  private static final Logger LOG = LoggerFactory.getLogger(CatalogProbe.class);
+
+  /** The SQL states of a rejected login, an unknown database and a missing privilege. */
+  private static final Pattern SQL_STATES = Pattern.compile("28...|3D000|42501");
+
+  private static final Pattern S3_ERRORS =
+      Pattern.compile("NoSuchBucketException|Service: S3, Status Code: 40[13]");
+
+  private CatalogProbe() {}
+
+  /**
+   * Throws {@link ConfigException} if the catalog rejects the settings. An outage passes, because
+   * tasks wait for its end.
+   */
+  static void requireAccess(IcebergSettings settings) {
+    Map<String, String> properties = settings.catalogProperties();
+    properties.put("rest.client.connection-timeout-ms", "5000");
+    properties.put("rest.client.socket-timeout-ms", "10000");
+    properties.put("rest.client.max-retries", "1");
+    try (var catalog = new LazyCatalog(settings.catalogName(), properties)) {
+      catalog.get();
+    } catch (RuntimeException failure) {
+      Optional<String> rejection = findRejection(failure);
+      if (rejection.isPresent()) {
+        throw new ConfigException(
+            "iceberg.catalog.uri: the catalog rejects the connector: " + rejection.get());
+      }
+      LOG.warn("The catalog {} is unavailable: {}", settings.catalogName(), failure.getMessage());
+    }
+  }
+
+  /** Returns the message of a cause that no retry can remove. */
+  static Optional<String> findRejection(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .filter(CatalogProbe::isRejection)
+        .findFirst()
+        .map(Throwable::getMessage);
+  }
+
+  private static boolean isRejection(Throwable cause) {
+    return cause instanceof NotAuthorizedException
+        || cause instanceof ForbiddenException
+        || (cause instanceof SQLException sql
+            && SQL_STATES.matcher(String.valueOf(sql.getSQLState())).matches())
+        || S3_ERRORS.matcher(cause.toString()).find();
+  }
+}
