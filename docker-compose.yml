@@ -137,7 +137,7 @@ services:
       kafka:
         condition: service_healthy
     healthcheck:
-      test: ["CMD", "wget", "-q", "-O", "-", "http://connect:8083/connectors"]
+      test: ["CMD", "wget", "-Y", "off", "-q", "-O", "-", "http://connect:8083/connectors"]
       interval: 5s
       timeout: 5s
       retries: 24
