@@ -51,6 +51,9 @@ final class BatchJson {
       out.writeNumberField("partition", batch.partition().partition());
       out.writeEndObject();
       out.writeBooleanField("adopt", batch.isAdopted());
+      if (settings.skipsOtherGroups()) {
+        out.writeBooleanField("skipOtherGroups", true);
+      }
       out.writeArrayFieldStart("operations");
       SinkSettings own = settings.forTopic(batch.partition().topic());
       boolean isIdempotent = feed != null || own.areIncrementsIdempotent();

@@ -68,15 +68,15 @@ final class CollectionMonitor {
       planned.collections().forEach(CollectionMonitor::warnOfProtectedCommits);
     }
     if (!settings.group().isEmpty()) {
-      planned.collections().forEach(CollectionMonitor::warnOfSharedKeys);
+      planned.collections().forEach(CollectionMonitor::warnOfSharedDocIds);
     }
   }
 
-  /** Warns of keys that several groups can create, because their documents then share a row. */
-  private static void warnOfSharedKeys(String name, CollectionState state) {
-    if (state.hasKey()) {
+  /** Warns of DocIDs that several groups can create, because their documents then share a row. */
+  private static void warnOfSharedDocIds(String name, CollectionState state) {
+    if (state.exists() && !state.isUniqueAmongGroups()) {
       LOG.warn(
-          "{} has a key, and is read from several groups. Equal keys in two groups share one row in copies, which a delete in either group removes. Make the site a part of the key, or give each group its own topic.prefix",
+          "{} is read from several groups. Documents with equal keys, or without a key and with equal first values, get one DocID and share one row in copies. Make the site a part of the key and of the flow's filter, use a field with @generated, or give each group its own topic.prefix. defradb-compare finds such rows",
           name);
     }
   }

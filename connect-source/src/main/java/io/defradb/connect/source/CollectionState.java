@@ -14,6 +14,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +35,7 @@ record CollectionState(
     boolean evicts,
     boolean hidesDocuments,
     boolean hidesFields,
-    boolean hasKey,
+    boolean isUniqueAmongGroups,
     Revision revision,
     View view,
     Set<SourcePartition> published,
@@ -71,7 +73,7 @@ record CollectionState(
             || all.stream().anyMatch(it -> it.path("evicted").asBoolean()),
         json.path("hidesDocuments").asBoolean(true),
         json.path("hidesFields").asBoolean(),
-        json.path("hasKey").asBoolean(),
+        json.path("uniqueAmongGroups").asBoolean(),
         removals.isEmpty()
             ? Revision.UNKNOWN
             : new Revision(
@@ -79,7 +81,11 @@ record CollectionState(
                 json.path("versionSwitches").asText(),
                 Revision.digests(json.path("fields").valueStream().map(JsonNode::asText)),
                 false),
-        view(settings, collection, json.path("reader").asText()),
+        view(
+            settings,
+            collection,
+            json.path("reader").asText(),
+            field -> !field.contains(".") || field.startsWith(collection + ".")),
         partitions(isFiltered ? own : all, settings, collection),
         !others.isEmpty(),
         all.stream()
@@ -110,17 +116,33 @@ record CollectionState(
     return published;
   }
 
-  private static View view(SourceSettings settings, String collection, String reader) {
+  /**
+   * Returns a stored view without its checksum of fields, if release 0.3.0 has computed that for
+   * the current settings. It includes the fields of other collections.
+   */
+  static View withoutFormerChecksum(View stored, SourceSettings settings, String collection) {
+    return stored.fields().equals(view(settings, collection, "", any -> true).fields())
+        ? stored.withFieldsOf(View.UNKNOWN)
+        : stored;
+  }
+
+  private static View view(
+      SourceSettings settings, String collection, String reader, Predicate<String> isOwn) {
     ChangeFilter filter = settings.filter();
+    Function<Collection<String>, String> own =
+        fields -> sorted(fields.stream().filter(isOwn).toList());
     List<String> masks =
         settings.eventFormat().masks().rules().stream()
-            .map(rule -> rule + "=" + sorted(rule.fields()))
+            .filter(rule -> rule.fields().stream().anyMatch(isOwn))
+            .map(rule -> rule + "=" + own.apply(rule.fields()))
             .toList();
+    boolean hasNoField =
+        !filter.fieldsIncluded().isEmpty() && filter.fieldsIncluded().stream().noneMatch(isOwn);
     return View.of(
         filter.matchingOf(collection) + sorted(filter.docIds()) + sorted(filter.docIdsExcluded()),
         reader,
-        sorted(filter.fieldsIncluded())
-            + sorted(filter.fieldsExcluded())
+        (hasNoField ? "none" : own.apply(filter.fieldsIncluded()))
+            + own.apply(filter.fieldsExcluded())
             + sorted(masks)
             + sorted(filter.skippedOps())
             + sorted(filter.origins())

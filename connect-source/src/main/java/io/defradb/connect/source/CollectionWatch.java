@@ -137,6 +137,11 @@ final class CollectionWatch implements AutoCloseable {
     return clients.get(clients.size() - 1).call("GET", path, null);
   }
 
+  /** Returns whether a hub has ever listed its collections. */
+  boolean hasResponse() {
+    return hasReadDrops;
+  }
+
   private synchronized List<String> known() {
     return known;
   }
@@ -150,8 +155,9 @@ final class CollectionWatch implements AutoCloseable {
       while (true) {
         Thread.sleep(every.toMillis());
         List<String> before = known();
+        boolean hadResponse = hasResponse();
         List<String> now = refresh();
-        if (!now.equals(before)) {
+        if (!now.equals(before) || hadResponse != hasResponse()) {
           LOG.info("The collections to read changed to {}, from {}", now, before);
           onChange.run();
         }

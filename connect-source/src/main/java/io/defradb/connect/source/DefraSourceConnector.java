@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.kafka.common.config.Config;
@@ -83,6 +84,13 @@ public final class DefraSourceConnector extends SourceConnector {
         .forEach(group -> byGroup.put(group, withTopics(own, collections(own, group))));
     Set<String> collections = new HashSet<>();
     byGroup.values().forEach(collections::addAll);
+    // A group that is down gets a task all the same, which shows it as disconnected.
+    watches.forEach(
+        (group, watch) -> {
+          if (!watch.hasResponse()) {
+            byGroup.put(group, collections.stream().sorted().toList());
+          }
+        });
     if (collections.isEmpty()) {
       LOG.warn("No matching collection on the node yet: no task is started");
     }
@@ -149,9 +157,15 @@ public final class DefraSourceConnector extends SourceConnector {
     if (SourceValidation.checkKeys(config, settings)) {
       Set<String> collections = new TreeSet<>();
       Map<String, String> keysByFeed = new HashMap<>();
+      Map<String, String> outages = new TreeMap<>();
       for (Map<String, String> group : HubGroups.of(settings).values()) {
         SourceSettings own = SourceSettings.of(group);
-        collections.addAll(own.choice().of(probe(config, own, keysByFeed)));
+        collections.addAll(own.choice().of(probe(config, own, keysByFeed, outages)));
+      }
+      if (outages.size() == HubGroups.of(settings).size()) {
+        outages.forEach((key, clause) -> ConfigErrors.add(config, key, clause));
+      } else {
+        outages.forEach((key, clause) -> LOG.warn("{} {}. Its task waits for it", key, clause));
       }
       new UnsafeSettings(SourceSettings.of(settings), settings)
           .report(config, List.copyOf(collections));
@@ -161,7 +175,10 @@ public final class DefraSourceConnector extends SourceConnector {
 
   /** Checks the settings against the node; returns its collections, unless all are named. */
   private static List<String> probe(
-      Config config, SourceSettings settings, Map<String, String> keysByFeed) {
+      Config config,
+      SourceSettings settings,
+      Map<String, String> keysByFeed,
+      Map<String, String> outages) {
     List<String> present = new ArrayList<>();
     try {
       List<Hub> hubs =
@@ -216,8 +233,13 @@ public final class DefraSourceConnector extends SourceConnector {
         ConfigErrors.add(config, key, "cannot be used: " + fault);
       }
     } catch (DefraException e) {
-      ConfigErrors.add(
-          config, HubGroups.urlKey(settings.group()), "cannot be used: " + e.getMessage());
+      String key = HubGroups.urlKey(settings.group());
+      String clause = "cannot be used: " + e.getMessage();
+      if (e.code().category().isRetryable()) {
+        outages.put(key, clause);
+      } else {
+        ConfigErrors.add(config, key, clause);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ConnectException("interrupted", e);

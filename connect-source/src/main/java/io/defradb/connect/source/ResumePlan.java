@@ -135,7 +135,10 @@ final class ResumePlan {
             .lineage()
             .withCompleteAfter(completeAfter(partition, start))
             .with(derivedFeeds)
-            .with(start.lineage().view().merge(state.view()))
+            .with(
+                CollectionState.withoutFormerChecksum(
+                        start.lineage().view(), settings, partition.collection())
+                    .merge(state.view()))
             .evicting(state.evicts());
     return lineage.revision().isKnown() ? lineage : lineage.with(state.revision());
   }

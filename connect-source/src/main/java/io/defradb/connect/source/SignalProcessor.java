@@ -26,6 +26,7 @@ final class SignalProcessor implements AutoCloseable {
   private final ResentDocuments resent;
   private final List<SourcePartition> sourcePartitions;
   private final boolean areCommits;
+  private final SourceSettings settings;
 
   SignalProcessor(
       SourceSettings settings,
@@ -39,6 +40,7 @@ final class SignalProcessor implements AutoCloseable {
     this.snapshots = snapshots;
     this.progress = progress;
     this.resent = resent;
+    this.settings = settings;
     this.areCommits = settings.format() == OutputFormat.COMMIT;
   }
 
@@ -52,9 +54,13 @@ final class SignalProcessor implements AutoCloseable {
     }
   }
 
+  private boolean mayBeForOtherGroup(Signal signal) {
+    return settings.isOneOfMany() && signal.collections().stream().anyMatch(settings.choice()::has);
+  }
+
   private void process(Signal signal) {
     List<SourcePartition> meant = meant(signal);
-    if (meant.isEmpty() && !sourcePartitions.isEmpty()) {
+    if (meant.isEmpty() && !sourcePartitions.isEmpty() && !mayBeForOtherGroup(signal)) {
       LOG.warn("Signal {} names no collection that this task reads: {}", signal.id(), signal);
     }
     switch (signal.type()) {

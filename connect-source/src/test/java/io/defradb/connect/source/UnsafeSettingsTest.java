@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.defradb.connect.source.offset.View;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.UnsafeSettings;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigValue;
@@ -126,5 +129,30 @@ class UnsafeSettingsTest {
                 value -> !value.errorMessages().isEmpty() && !value.name().equals("defradb.url"))
             .collect(
                 Collectors.toMap(ConfigValue::name, value -> value.errorMessages().toString()));
+  }
+
+  @Test
+  void givenAnOutboxWithShards_whenValidated_thenItsOrderIsNamed() {
+    assertThat(errors("defradb.shards=2" + TRANSFORM + "OutboxRouter").get("defradb.shards"))
+        .contains("overtake");
+  }
+
+  @Test
+  void givenFieldsOfAnotherCollection_thenTheViewOfACollectionStays() {
+    Function<String, View> view =
+        text ->
+            CollectionState.parse(
+                    JsonNodeFactory.instance.objectNode(),
+                    SourceSettings.of(parsed(text)),
+                    "A",
+                    false)
+                .view();
+
+    assertThat(view.apply("field.exclude.list=B.n column.mask.with.8.chars=B.m"))
+        .isEqualTo(view.apply("field.exclude.list="))
+        .isNotIn(
+            view.apply("field.exclude.list=A.n"),
+            view.apply("field.exclude.list=n"),
+            view.apply("field.include.list=B.n"));
   }
 }

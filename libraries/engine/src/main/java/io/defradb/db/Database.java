@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,6 +79,14 @@ public interface Database extends AutoCloseable {
    * and its last stored progress applies.
    */
   default void useDeliveryProgress(@Nullable DeliveryProgress progress) {}
+
+  /** Sets the source of {@link #groupRouting}. */
+  default void useGroupRouting(Supplier<Optional<GroupRouting>> source) {}
+
+  /** Returns the current rules of this hub's group; empty unless the node is a hub of a fleet. */
+  default Optional<GroupRouting> groupRouting() {
+    return Optional.empty();
+  }
 
   /** Sets the listener that is told of {@link Transaction#noteRead} in later transactions. */
   default void onRead(ReadListener listener) {}

@@ -233,7 +233,7 @@ public final class CompareCommand implements Callable<Integer> {
 
   /** Compares all tables. It reads the configurations again, because they can change. */
   private Report run() throws IOException, InterruptedException {
-    Map<String, String> config = ConnectorConfig.read(source, overrides(false));
+    Map<String, String> config = ConnectorConfig.read(source, overrides(false), repairs);
     var nodes = new Source(config);
     List<String> notes = new ArrayList<>();
     nodes.silentHubs().forEach(hub -> notes.add("The hub " + hub + " does not respond."));
@@ -262,7 +262,7 @@ public final class CompareCommand implements Callable<Integer> {
   private Tables openTables(Map<String, String> sourceConfig)
       throws IOException, InterruptedException {
     if (iceberg != null) {
-      return Tables.OfConnector.parse(ConnectorConfig.read(iceberg, overrides(true)), table);
+      return Tables.OfConnector.parse(ConnectorConfig.read(iceberg, overrides(true), false), table);
     }
     Path folder = lake == null ? warehouse : lake;
     if (folder == null || !Files.isDirectory(folder)) {

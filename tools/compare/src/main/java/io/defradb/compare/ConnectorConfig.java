@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigTransformer;
 import org.apache.kafka.common.config.provider.ConfigProvider;
 import org.apache.kafka.common.config.provider.DirectoryConfigProvider;
@@ -27,15 +28,21 @@ import org.apache.kafka.common.config.provider.FileConfigProvider;
 final class ConnectorConfig {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+  /** The settings whose secrets only a worker needs. */
+  private static final Pattern OF_WORKER =
+      Pattern.compile(
+          "(consumer|producer|admin|errors|predicates|iceberg\\.kafka|(key|value|header)\\.converter)\\.|transforms\\.[^.]+\\.(?!type$|regex$|replacement$)");
+
   private ConnectorConfig() {}
 
   /**
-   * Returns the settings, with their secrets.
+   * Returns the settings, with the secrets that a comparison needs.
    *
    * @param location a file of JSON or properties, or the URL of a connector
    * @param overrides settings that replace those at the location
    */
-  static Map<String, String> read(String location, Map<String, String> overrides)
+  static Map<String, String> read(
+      String location, Map<String, String> overrides, boolean sendsSignals)
       throws IOException, InterruptedException {
     boolean isUrl = location.matches("(?i)https?://.*");
     String shown = location.replaceFirst("(?<=://).*@", "***@");
@@ -43,6 +50,13 @@ final class ConnectorConfig {
     Map<String, String> settings =
         isUrl || text.stripLeading().startsWith("{") ? ofJson(text, shown) : ofProperties(text);
     settings.putAll(overrides);
+    settings
+        .entrySet()
+        .removeIf(
+            it ->
+                ConfigTransformer.DEFAULT_PATTERN.matcher(it.getValue()).find()
+                    && (OF_WORKER.matcher(it.getKey()).lookingAt()
+                        || (!sendsSignals && it.getKey().startsWith("signal."))));
     return withSecrets(settings);
   }
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,14 +49,15 @@ class CommandTest {
     try {
       String url = "http://u:p@127.0.0.1:" + connect.getAddress().getPort() + "/connectors/shop";
 
-      assertThat(ConnectorConfig.read(url, Map.of("a", "given")))
+      assertThat(ConnectorConfig.read(url, Map.of("a", "given"), false))
           .isEqualTo(Map.of("name", "shop", "salt", "pepper", "a", "given"));
-      assertThatThrownBy(() -> ConnectorConfig.read(url, Map.of()))
+      assertThatThrownBy(() -> ConnectorConfig.read(url, Map.of(), false))
           .hasMessageContaining("--set a=VALUE");
-      assertThatThrownBy(() -> ConnectorConfig.read(url.replace(":p@", ":wrong@"), Map.of()))
+      assertThatThrownBy(() -> ConnectorConfig.read(url.replace(":p@", ":wrong@"), Map.of(), false))
           .hasMessageContaining("401")
           .hasMessageNotContaining("wrong");
-      assertThatThrownBy(() -> ConnectorConfig.read(url.replace(":p@", ":p@ssword@"), Map.of()))
+      assertThatThrownBy(
+              () -> ConnectorConfig.read(url.replace(":p@", ":p@ssword@"), Map.of(), false))
           .hasMessageContaining("not a valid URL")
           .hasMessageNotContaining("ssword");
     } finally {
@@ -147,5 +149,25 @@ class CommandTest {
     try (InputStream page = URI.create("http://" + address + "/metrics").toURL().openStream()) {
       return new String(page.readAllBytes(), StandardCharsets.UTF_8);
     }
+  }
+
+  @Test
+  void givenSecretsThatOnlyAWorkerNeeds_whenRead_thenTheyAreNotRequested(@TempDir Path files)
+      throws Exception {
+    String file =
+        Files.write(
+                files.resolve("c.properties"),
+                Stream.of(
+                        "consumer.override.sasl.jaas.config",
+                        "iceberg.kafka.sasl.jaas.config",
+                        "value.converter.basic.auth.user.info",
+                        "signal.consumer.sasl.jaas.config")
+                    .map(key -> key + "=${vault:kafka:login}")
+                    .toList())
+            .toString();
+
+    assertThat(ConnectorConfig.read(file, Map.of(), false)).isEmpty();
+    assertThatThrownBy(() -> ConnectorConfig.read(file, Map.of(), true))
+        .hasMessageContaining("--set signal.consumer");
   }
 }

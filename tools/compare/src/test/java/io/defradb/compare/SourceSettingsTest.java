@@ -9,11 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.client.DefraClient;
 import io.defradb.compare.Pipeline.Outcome;
 import io.defradb.compare.TestCopy.Kind;
+import io.defradb.connect.source.DefraSourceConnector;
 import io.defradb.junit.NodeExtension;
 import io.defradb.testing.FreePorts;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.metrics.PluginMetrics;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceConnectorContext;
 import org.apache.kafka.connect.source.SourceRecord;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -177,6 +184,32 @@ class SourceSettingsTest {
   }
 
   @Test
+  void givenOneDocIdInTwoGroups_whenTheirValuesDiffer_thenTheCollisionIsReported()
+      throws Exception {
+    String docId = create(withUsers(), "both");
+    create(other.client(), "both");
+    String[] settings = {
+      "defradb.groups", "b", "defradb.group.b.url", other.url().toString(), "include.group", "true"
+    };
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder, settings)) {
+      List<SourceRecord> records = pipeline.take(2);
+      assertThat(records)
+          .filteredOn(Pipeline.of(docId))
+          .extracting(it -> ((Struct) it.value()).getStruct("source").get("group"))
+          .containsExactlyInAnyOrder("", "b");
+      pipeline.copy.write(records);
+      pipeline.compare().expect(0, "1 equal");
+
+      Pipeline.setAge(hub.client(), docId, 40);
+      Pipeline.setAge(other.client(), docId, 7);
+      pipeline.deliver(2);
+
+      assertThat(pipeline.compare().expect(1, "1 stale").text())
+          .contains("a collision: the groups defradb.url and b");
+    }
+  }
+
+  @Test
   void givenTwoHubs_whenTheTableEqualsOnlyOne_thenItDiffers() throws Exception {
     create(withUsers(), "both");
     Pipeline.replicate(hub, other);
@@ -237,5 +270,68 @@ class SourceSettingsTest {
     DefraClient node = hub.client();
     node.addSchema(Pipeline.USER);
     return node;
+  }
+
+  @Test
+  void givenDocumentsOfTwoVersions_thenTheirSnapshotHasOneSchema() throws Exception {
+    create(withUsers(), "before");
+    hub.client().addSchema("extend type User { coupon: String }");
+    create(hub.client(), "after");
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder)) {
+      assertThat(pipeline.take(2).stream().map(SourceRecord::valueSchema).distinct())
+          .singleElement()
+          .satisfies(it -> assertThat(it.field("after").schema().field("coupon")).isNotNull());
+    }
+  }
+
+  @Test
+  void givenAGroupThatIsDown_thenTheSettingsAreValidAndItGetsATask() throws Exception {
+    withUsers();
+    int closed;
+    try (var socket = new ServerSocket(0)) {
+      closed = socket.getLocalPort();
+    }
+    Map<String, String> settings =
+        Map.of(
+            "name",
+            "s",
+            "topic.prefix",
+            "p",
+            "defradb.url",
+            hub.url().toString(),
+            "defradb.groups",
+            "b",
+            "defradb.group.b.url",
+            "http://127.0.0.1:" + closed);
+    var connector = new DefraSourceConnector();
+    connector.initialize(
+        new SourceConnectorContext() {
+          @Override
+          public OffsetStorageReader offsetStorageReader() {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public void requestTaskReconfiguration() {}
+
+          @Override
+          public PluginMetrics pluginMetrics() {
+            return null;
+          }
+
+          @Override
+          public void raiseError(Exception failure) {
+            throw new AssertionError(failure);
+          }
+        });
+
+    assertThat(connector.validate(settings).configValues())
+        .allMatch(it -> it.errorMessages().isEmpty());
+    connector.start(settings);
+    try {
+      assertThat(connector.taskConfigs(2)).hasSize(2);
+    } finally {
+      connector.stop();
+    }
   }
 }

@@ -76,6 +76,7 @@ public record SinkSettings(
     int retriesMax,
     Duration retryDelay,
     boolean isPositionAdopted,
+    boolean skipsOtherGroups,
     NodeChange nodeChange,
     Map<String, Object> adminClient) {
 
@@ -191,6 +192,7 @@ public record SinkSettings(
         config.getInt(WriteConfigKeys.RETRIES_MAX),
         Duration.ofMillis(config.getLong(WriteConfigKeys.RETRY_DELAY)),
         config.getBoolean(WriteConfigKeys.POSITION_ADOPT),
+        config.getBoolean(WriteConfigKeys.SKIP_OTHER_GROUPS),
         NodeChange.valueOf(upper(config.getString(WriteConfigKeys.NODE_CHANGE))),
         adminClient(config.originalsWithPrefix(ADMIN)));
   }

@@ -23,6 +23,7 @@ final class WriteConfigKeys {
   static final String NODE_CHANGE = "defradb.node.change.mode";
   static final String POSITION_ADOPT = "defradb.position.adopt";
   static final String ACCEPTED_RESTORE = "crdt.increment.accepted.restore";
+  static final String SKIP_OTHER_GROUPS = "defradb.skip.other.groups";
   private static final String GROUP = "Writes";
   private static final Pattern REPLICATED = Pattern.compile("replicated\\(([1-9][0-9]?)\\)");
 
@@ -128,6 +129,16 @@ final class WriteConfigKeys {
         8,
         Width.MEDIUM,
         "Accepted restore");
+    def.define(
+        SKIP_OTHER_GROUPS,
+        Type.BOOLEAN,
+        false,
+        Importance.MEDIUM,
+        "Whether a hub skips the records that are only for the devices of other groups of its fleet. The sinks of all groups can then read one topic.",
+        GROUP,
+        9,
+        Width.SHORT,
+        "Skip other groups");
   }
 
   private static void checkWait(String name, String value) {

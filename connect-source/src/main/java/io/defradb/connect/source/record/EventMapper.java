@@ -308,7 +308,11 @@ public final class EventMapper {
 
   private Struct source(
       EventSchemas types, String feedId, Change<?> entry, String snapshot, Instant time) {
-    return new Struct(types.source())
+    var source = new Struct(types.source());
+    if (settings.eventFormat().namesGroup()) {
+      source.put("group", settings.group());
+    }
+    return source
         .put("version", version)
         .put("connector", "defradb")
         .put("name", settings.topicPrefix())

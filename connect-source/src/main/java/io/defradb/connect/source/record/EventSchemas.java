@@ -57,7 +57,11 @@ public record EventSchemas(
     List<String> keyFields = eventFormat.keys().of(collection.name());
     SchemaBuilder key = keyBuilder(name);
     keyFields.forEach(field -> key.field(field, rowSchema.field(field).schema()));
-    Schema source = sourceSchema();
+    Schema source =
+        (eventFormat.namesGroup()
+                ? sourceSchema().field("group", Schema.OPTIONAL_STRING_SCHEMA)
+                : sourceSchema())
+            .build();
     Schema transaction =
         SchemaBuilder.struct()
             .name("event.block")
@@ -153,7 +157,7 @@ public record EventSchemas(
         .parameters(Map.of("defradb.schemaVersionID", collection.schemaVersionId()));
   }
 
-  private static Schema sourceSchema() {
+  private static SchemaBuilder sourceSchema() {
     return SchemaBuilder.struct()
         .name("io.defradb.connector.Source")
         .version(1)
@@ -177,8 +181,7 @@ public record EventSchemas(
         .field("peer", Schema.OPTIONAL_STRING_SCHEMA)
         .field("signer", Schema.OPTIONAL_STRING_SCHEMA)
         .field("schemaVersion", Schema.STRING_SCHEMA)
-        .field("user", Schema.OPTIONAL_STRING_SCHEMA)
-        .build();
+        .field("user", Schema.OPTIONAL_STRING_SCHEMA);
   }
 
   private static Schema field(FieldKind kind, EventFormat eventFormat) {

@@ -17,6 +17,7 @@ import org.apache.kafka.common.config.ConfigException;
 
 /** Defines the Kafka source connector's settings for the format of its change events. */
 final class EventConfigKeys {
+  static final String GROUP_NAME = "include.group";
   static final String OUTPUT_FORMAT = "output.format";
   static final String TOMBSTONES = "tombstones.on.delete";
   private static final String GRANULARITY = "event.granularity";
@@ -106,6 +107,16 @@ final class EventConfigKeys {
         6,
         Width.SHORT,
         "Extended headers");
+    def.define(
+        GROUP_NAME,
+        Type.BOOLEAN,
+        false,
+        Importance.LOW,
+        "Whether each event names its group of hubs in source.group. The Iceberg connector then adds the column __group.",
+        EVENTS,
+        20,
+        Width.SHORT,
+        "Name of the group");
     def.define(
         OVERSIZE,
         Type.STRING,
@@ -226,6 +237,7 @@ final class EventConfigKeys {
         usesConnectTimeTypes && !isTyped,
         config.getString(NAMES).equalsIgnoreCase("avro"),
         config.getBoolean(HEADERS),
+        config.getBoolean(GROUP_NAME),
         new EventFormat.Oversize(
             EventFormat.Oversize.Mode.valueOf(config.getString(OVERSIZE).toUpperCase(Locale.ROOT)),
             config.getLong(OVERSIZE_BYTES)),

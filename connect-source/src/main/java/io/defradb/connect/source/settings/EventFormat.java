@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param areNamesOfAvro whether schema names only contain characters that Avro allows
  * @param oversize handling of oversized events
  * @param areHeadersExtended whether each record identifies its sender
+ * @param namesGroup whether the {@code source} of an event has its group of hubs
  * @param isFolded whether the commits of a document in one transaction give one event
  * @param keys fields that are the key of records
  * @param masks fields whose values are replaced
@@ -25,6 +26,7 @@ public record EventFormat(
     boolean usesConnectTimeTypes,
     boolean areNamesOfAvro,
     boolean areHeadersExtended,
+    boolean namesGroup,
     Oversize oversize,
     boolean isFolded,
     KeyColumns keys,

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
@@ -23,6 +24,9 @@ public final class UnsafeSettings {
   private static final Logger LOG = LoggerFactory.getLogger(UnsafeSettings.class);
   private static final String OWN_TRANSFORMS = "io.defradb.connect.source.transform.";
 
+  private static final String OUTBOX_ORDER =
+      "must be 1 with an outbox: the messages of one aggregate are different documents, and would overtake each other in several shards";
+
   private final SourceSettings settings;
   private final Map<String, String> given;
 
@@ -34,16 +38,29 @@ public final class UnsafeSettings {
   /** Adds an error to each setting that is unsafe when these collections are read. */
   public void report(Config config, List<String> collections) {
     find(collections, (key, clause) -> ConfigErrors.add(config, key, clause));
+    if (reordersOutbox()) {
+      ConfigErrors.add(config, SourceConfigDef.SHARDS, OUTBOX_ORDER);
+    }
   }
 
   /** Throws ConnectException for the first unsafe setting of a task. */
   public void requireNone() {
     warnOfFilteredCommits();
+    if (reordersOutbox()) { // an existing connector keeps running
+      LOG.warn("{} {}", SourceConfigDef.SHARDS, OUTBOX_ORDER);
+    }
     find(
         settings.collections(),
         (key, clause) -> {
           throw new ConnectException(FieldMasks.withoutSalt(key) + " " + clause);
         });
+  }
+
+  private boolean reordersOutbox() {
+    return settings.shards() > 1
+        && Stream.of(setting("transforms").split(",", -1))
+            .map(alias -> setting("transforms." + alias.strip() + ".type"))
+            .anyMatch(type -> type.endsWith("OutboxRouter") || type.endsWith("EventRouter"));
   }
 
   private void find(List<String> collections, BiConsumer<String, String> errors) {

@@ -97,6 +97,7 @@ final class FeedInfoEndpoint implements Endpoint {
     }
     json.name("removals").string(collection.removals());
     json.name("versionSwitches").number(collection.versionSwitches());
+    json.name("uniqueAmongGroups").bool(collection.isOfOneGroup());
     json.name("hasKey").bool(collection.hasKey()).name("fields").beginArray();
     collection.fields().forEach(json::string);
     json.endArray();

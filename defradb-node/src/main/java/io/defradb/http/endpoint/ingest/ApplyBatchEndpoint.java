@@ -39,7 +39,7 @@ final class ApplyBatchEndpoint implements Endpoint {
           + """
           ,"adopt":{"type":"boolean"},"upTo":{"type":"integer"},
           "digest":{"type":"string","maxLength":256},"feedId":{"type":"string"},
-          "after":{"type":"integer"},
+          "after":{"type":"integer"},"skipOtherGroups":{"type":"boolean"},
           "fence":{"type":"object","properties":{"seq":{"type":"integer"},"time":{"type":"string"}}},
           "operations":{"type":"array","maxItems":10000,"items":{"type":"object",
           "required":["op","collection","offset"],"properties":{
@@ -69,7 +69,7 @@ final class ApplyBatchEndpoint implements Endpoint {
       "results":{"type":"array","items":{"type":"object","properties":{
       "offset":{"type":"integer"},"docID":{"type":"string"},
       "status":{"enum":["created","updated","unchanged","deleted","absent","duplicate",
-      "outdated","truncating","truncated"]}}}}}}\
+      "outdated","truncating","truncated","other_group"]}}}}}}\
       """;
 
   private final Ingest ingest;

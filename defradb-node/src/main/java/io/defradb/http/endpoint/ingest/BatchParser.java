@@ -53,6 +53,7 @@ final class BatchParser {
   private @Nullable SourcePartition partition;
   private @Nullable List<IngestOperation> operations;
   private boolean isAdopting;
+  private boolean skipsOtherGroups;
   private OptionalLong upTo = OptionalLong.empty();
   private String digest = "";
   private String feedId = "";
@@ -100,6 +101,7 @@ final class BatchParser {
       switch (name) {
         case "position" -> partition = partition();
         case "adopt" -> isAdopting = bool(name);
+        case "skipOtherGroups" -> skipsOtherGroups = bool(name);
         case "upTo" -> upTo = OptionalLong.of(number(name));
         case "digest" -> digest = text(name);
         case "feedId" -> feedId = text(name);
@@ -121,7 +123,8 @@ final class BatchParser {
         digest,
         feedId,
         after,
-        fence);
+        fence,
+        skipsOtherGroups);
   }
 
   private BatchFence fence() throws IOException {

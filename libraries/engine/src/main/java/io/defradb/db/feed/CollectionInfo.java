@@ -1,17 +1,20 @@
 package io.defradb.db.feed;
 
 import io.defradb.db.Catalog;
+import io.defradb.db.GroupRouting;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.DocumentIdentity;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -30,6 +33,7 @@ import java.util.stream.Collectors;
  * @param versionSwitches see {@link VersionSwitches}
  * @param fields the names of the fields of the active version
  * @param hasKey whether the active version declares a key
+ * @param isOfOneGroup whether writers in different groups of hubs always get different DocIDs
  */
 public record CollectionInfo(
     String name,
@@ -42,14 +46,18 @@ public record CollectionInfo(
     long versionSwitches,
     List<String> fields,
     boolean hasKey,
+    boolean isOfOneGroup,
     List<Publication> publications) {
 
   /** Describes the collections with these names, whether or not they exist. */
-  static List<CollectionInfo> read(Transaction transaction, List<String> names) {
+  static List<CollectionInfo> read(
+      Transaction transaction, List<String> names, Optional<GroupRouting> routing) {
     Map<String, List<CollectionVersion>> versions = versionsByName(transaction);
     boolean hasLost = !transaction.local().list(Space.LOST, new byte[0], 1).isEmpty();
     return names.stream()
-        .map(name -> read(transaction, name, versions.getOrDefault(name, List.of()), hasLost))
+        .map(
+            name ->
+                read(transaction, name, versions.getOrDefault(name, List.of()), hasLost, routing))
         .toList();
   }
 
@@ -81,7 +89,11 @@ public record CollectionInfo(
   }
 
   private static CollectionInfo read(
-      Transaction transaction, String name, List<CollectionVersion> versions, boolean hasLost) {
+      Transaction transaction,
+      String name,
+      List<CollectionVersion> versions,
+      boolean hasLost,
+      Optional<GroupRouting> routing) {
     Catalog catalog = transaction.catalog();
     Map<String, CollectionVersion> byId = new HashMap<>();
     versions.forEach(version -> byId.put(version.collectionId(), version));
@@ -114,6 +126,9 @@ public record CollectionInfo(
         switches,
         active == null ? List.of() : active.fields().stream().map(CollectionField::name).toList(),
         active != null && active.identity().hasKey(),
+        active != null
+            && (hasRandomIds(active.identity())
+                || routing.filter(it -> it.separates(catalog, active)).isPresent()),
         Publications.of(transaction.local(), name));
   }
 
@@ -139,5 +154,10 @@ public record CollectionInfo(
     return versions.stream()
         .filter(other -> other.collectionId().equals(active.collectionId()) && !other.isLeftOver())
         .anyMatch(other -> VersionSwitches.lacksFieldOf(active, other));
+  }
+
+  private static boolean hasRandomIds(DocumentIdentity identity) {
+    return identity.generated().stream()
+        .anyMatch(it -> !identity.hasKey() || identity.key().contains(it));
   }
 }

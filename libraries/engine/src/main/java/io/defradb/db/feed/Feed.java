@@ -311,7 +311,9 @@ public final class Feed {
   public List<CollectionInfo> collections(List<String> names, Principal principal) {
     try (Transaction transaction = database.beginSynced()) {
       return CollectionInfo.read(
-          transaction, names.stream().filter(principal.rights()::mayRead).toList());
+          transaction,
+          names.stream().filter(principal.rights()::mayRead).toList(),
+          database.groupRouting());
     }
   }
 

@@ -240,7 +240,7 @@ public final class SnapshotReader implements AutoCloseable {
     json.reset();
     json.beginObject().name("collection").string(collection.name());
     json.name("collectionID").string(collection.collectionId());
-    json.name("schemaVersionID").string(versionId(document, collection));
+    json.name("schemaVersionID").string(collection.versionId());
     json.name("docID").string(document.docId().text());
     json.name("cid").string(tip.heads().get(0).toString()).name("height").number(tip.height());
     json.name("heads").beginArray();
@@ -253,30 +253,6 @@ public final class SnapshotReader implements AutoCloseable {
     }
     writeFields(document, collection);
     json.endObject().endObject();
-  }
-
-  /**
-   * Returns the version by which a reader interprets the document: that of its last commit, or the
-   * active one if that version is unknown here or lacks a field with a value.
-   */
-  private String versionId(StoredDocument document, CollectionVersion active) {
-    String ownId = document.schemaVersionId();
-    if (ownId.equals(active.versionId())) {
-      return ownId;
-    }
-    CollectionVersion own = transaction.catalog().byVersionId(ownId).orElse(null);
-    if (own == null) {
-      return active.versionId();
-    }
-    for (int i = 0; i < active.fields().size(); i++) {
-      CollectionField field = active.fields().get(i);
-      if (field.isStored()
-          && own.indexOf(field.name()) < 0
-          && !document.cbor(i).equals(ValueCbor.NULL)) {
-        return active.versionId();
-      }
-    }
-    return ownId;
   }
 
   private void writeFields(StoredDocument document, CollectionVersion collection) {

@@ -61,6 +61,16 @@ public final class Ingest {
         fence.check(snapshot.log(), clock.instant());
       }
       var applier = new OperationApplier(transaction, snapshot, principal, batch.partition());
+      if (batch.skipsOtherGroups()) {
+        applier.route(
+            database
+                .groupRouting()
+                .orElseThrow(
+                    () ->
+                        new DefraException(
+                            ErrorCode.UNAVAILABLE,
+                            "records of other groups can be skipped only by a hub that has the description of its fleet")));
+      }
       return apply(batch, applier, transaction, principal);
     }
   }

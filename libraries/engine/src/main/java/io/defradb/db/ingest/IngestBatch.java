@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param feedId the feed of the intended node; empty: any node
  * @param after minimum position that must be stored, as far as the sender knows; -1: none
  * @param fence set by a sender that writes to several hubs; {@code null}: none
+ * @param skipsOtherGroups whether a hub leaves out the new documents of other groups
  */
 public record IngestBatch(
     SourcePartition partition,
@@ -24,7 +25,8 @@ public record IngestBatch(
     String digest,
     String feedId,
     long after,
-    @Nullable BatchFence fence) {
+    @Nullable BatchFence fence,
+    boolean skipsOtherGroups) {
   /** Maximum number of operations in a batch. */
   public static final int OPERATIONS_MAX = 10_000;
 
@@ -44,7 +46,7 @@ public record IngestBatch(
       String digest,
       String feedId,
       long after) {
-    this(partition, isAdopting, operations, upTo, digest, feedId, after, null);
+    this(partition, isAdopting, operations, upTo, digest, feedId, after, null, false);
   }
 
   /** Creates a batch for any node and any stored position. */

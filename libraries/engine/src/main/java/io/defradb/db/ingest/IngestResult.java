@@ -26,7 +26,9 @@ public record IngestResult(String feedId, long offset, List<Outcome> outcomes) {
      */
     TRUNCATING("truncating"),
     TRUNCATED("truncated"),
-    DUPLICATE("duplicate");
+    DUPLICATE("duplicate"),
+    /** The record is only for the devices of other groups. */
+    OTHER_GROUP("other_group");
 
     private final String text;
 

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
+import io.defradb.db.GroupRouting;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.identity.KeyFinder.Found;
@@ -23,10 +24,13 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +54,7 @@ final class OperationApplier {
   private final RelatedDocuments related;
 
   private final Map<String, IngestCollection> collections = new HashMap<>();
+  private @Nullable BiPredicate<IngestCollection, Map<String, Value>> isForOthers;
 
   OperationApplier(
       Transaction transaction,
@@ -70,6 +75,31 @@ final class OperationApplier {
     var referrers = new Referrers(transaction.catalog(), documents, writer);
     this.numericKeys = new NumericKeys(finder, entries, tables, transaction.markers(), referrers);
     this.related = new RelatedDocuments(numericKeys, duplicates);
+  }
+
+  /**
+   * Skips the records that would create a document for other groups. A stored document gets all its
+   * records, so that a copy never stays behind when the document moves.
+   */
+  void route(GroupRouting routing) {
+    Map<IngestCollection, Predicate<Map<String, Value>>> tests = new IdentityHashMap<>();
+    isForOthers =
+        (collection, values) ->
+            tests
+                .computeIfAbsent(
+                    collection,
+                    it -> routing.forOthers(transaction, partition.sink(), it.version()))
+                .test(values);
+  }
+
+  private boolean isSkipped(
+      IngestCollection collection, Map<String, Value> key, Map<String, Value> document) {
+    if (isForOthers == null) {
+      return false;
+    }
+    Map<String, Value> values = new HashMap<>(document);
+    values.putAll(key);
+    return isForOthers.test(collection, values);
   }
 
   Outcome apply(IngestOperation operation) {
@@ -181,6 +211,9 @@ final class OperationApplier {
             : omitted.deletedDocument(
                 collection, formerKey, key, row.keyChange().position(), match);
     if (found.live() == null) {
+      if (isSkipped(collection, key, document)) {
+        return new Outcome(operation.offset(), Status.OTHER_GROUP, null);
+      }
       if (!guard.admitCreate(
           document, () -> finder.predecessor(collection, match.key(), found), isNewKey)) {
         return new Outcome(operation.offset(), Status.OUTDATED, null);

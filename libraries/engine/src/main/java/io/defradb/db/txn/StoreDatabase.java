@@ -7,6 +7,7 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.DeliveryProgress;
 import io.defradb.db.ExternalAccess;
+import io.defradb.db.GroupRouting;
 import io.defradb.db.ReadListener;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.DeliveryMarks;
@@ -40,6 +41,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +76,7 @@ public final class StoreDatabase implements Database {
   private final CommittedState state;
   private volatile @Nullable ReadListener readListener;
   private volatile DeliveryProgress deliveryProgress = DeliveryMarks::undelivered;
+  private volatile Supplier<Optional<GroupRouting>> groupRouting = Optional::empty;
   private volatile @Nullable ExternalAccess externalAccess;
   private long lastId;
   private int open;
@@ -267,6 +270,16 @@ public final class StoreDatabase implements Database {
   @Override
   public void useDeliveryProgress(@Nullable DeliveryProgress progress) {
     deliveryProgress = progress == null ? DeliveryMarks::undelivered : progress;
+  }
+
+  @Override
+  public void useGroupRouting(Supplier<Optional<GroupRouting>> source) {
+    groupRouting = source;
+  }
+
+  @Override
+  public Optional<GroupRouting> groupRouting() {
+    return groupRouting.get();
   }
 
   DeliveryProgress deliveryProgress() {

@@ -4,10 +4,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Tells the flows down of one group's devices from those of the other groups' devices. */
+/** Tells the flows of one group's devices from those of the other groups' devices. */
 public final class GroupFlows {
   private static final int SAMPLES_MAX = 1_000;
 
@@ -18,12 +20,7 @@ public final class GroupFlows {
   /** The properties of a device on which its flows depend. */
   public record Device(String role, String name, Map<String, String> labels) {}
 
-  /**
-   * The filters of the documents that flow down, as JSON.
-   *
-   * @param own to the devices of the group
-   * @param others to the devices of other groups, and to none of the group
-   */
+  /** The filters, as JSON, of the group's devices and of the devices of other groups. */
   public record Filters(Set<String> own, Set<String> others) {}
 
   /** Considers the joined devices, and further ones with the labels that the groups select. */
@@ -57,21 +54,27 @@ public final class GroupFlows {
     return more;
   }
 
-  /** Returns the filters of a collection. */
+  /** Returns the filters of the flows down. A filter that both sides have counts only as own. */
   public Filters down(String collection) {
-    Set<String> own = new HashSet<>();
-    Set<String> others = new HashSet<>();
+    Filters all = collect(it -> description.access(it.role, it.name, it.labels, collection).down());
+    all.others.removeAll(all.own);
+    return all;
+  }
+
+  /** Returns the filters of the flows up. */
+  public Filters up(String collection) {
+    return collect(it -> description.access(it.role, it.name, it.labels, collection).up());
+  }
+
+  private Filters collect(Function<Device, Optional<String>> filter) {
+    var all = new Filters(new HashSet<>(), new HashSet<>());
     for (Device device : devices) {
       description
           .group(device.labels)
           .ifPresent(
               name ->
-                  description
-                      .access(device.role, device.name, device.labels, collection)
-                      .down()
-                      .ifPresent((name.equals(group) ? own : others)::add));
+                  filter.apply(device).ifPresent((name.equals(group) ? all.own : all.others)::add));
     }
-    others.removeAll(own);
-    return new Filters(own, others);
+    return all;
   }
 }

@@ -131,6 +131,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
             .scheduler()
             .periodic(Workers.Lane.REPORTS, "Checking the fleet's connections", TICK, this::tick);
     var otherGroups = new OtherGroupWrites(links, membership.registry());
+    links.database().useGroupRouting(() -> asHub().flatMap(otherGroups::routing));
     groupChecks =
         links
             .scheduler()

@@ -4,7 +4,6 @@ import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.LocalState.Space;
-import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.AccountStore;
@@ -13,7 +12,9 @@ import io.defradb.db.account.Reason;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
+import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
+import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Description;
@@ -25,16 +26,19 @@ import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * On a hub, accounts for its own writes that only devices of other groups are to receive. Groups
- * exchange no documents, so such a write never arrives. For one thread at a time.
+ * exchange no documents, so such a write never arrives. Only one thread at a time may update it.
  */
 final class OtherGroupWrites {
   private static final byte[] POSITION = {'g'};
@@ -43,6 +47,7 @@ final class OtherGroupWrites {
   private final Database database;
   private final Registry registry;
   private final Scopes scopes;
+  private volatile @Nullable HubGroupRouting known;
 
   OtherGroupWrites(LinkServices links, Registry registry) {
     this.registry = registry;
@@ -50,12 +55,12 @@ final class OtherGroupWrites {
     this.scopes = new Scopes(links.filters()::compile);
   }
 
-  /** Examines the new entries of the log, and removes the documents whose cause has ended. */
-  void update(FleetState state) {
+  /** Returns the current rules of this hub's group; empty without a description. */
+  Optional<HubGroupRouting> routing(FleetState state) {
     Description description = state.description().orElse(null);
     String group = state.member().flatMap(state::group).orElse(null);
     if (description == null || group == null) {
-      return;
+      return Optional.empty();
     }
     List<GroupFlows.Device> joined =
         description.layout().hasSeveralGroups()
@@ -63,16 +68,28 @@ final class OtherGroupWrites {
                 .map(it -> new GroupFlows.Device(it.role(), it.name(), it.labels()))
                 .toList()
             : List.of();
-    var flows = new GroupFlows(description, group, joined);
-    Map<String, GroupFlows.Filters> filters = new HashMap<>();
-    description.collections().forEach(name -> filters.put(name, flows.down(name)));
+    HubGroupRouting routing = known;
+    if (routing == null || !routing.isFor(description, joined)) {
+      routing = new HubGroupRouting(description, group, joined, scopes);
+      known = routing;
+    }
+    return Optional.of(routing);
+  }
+
+  /** Examines the new entries of the log, and removes the documents whose cause has ended. */
+  void update(FleetState state) {
+    HubGroupRouting routing = routing(state).orElse(null);
+    if (routing == null) {
+      return;
+    }
+    List<String> names = new ArrayList<>(state.description().orElseThrow().collections());
     try {
-      filters.forEach(this::resolve);
+      names.forEach(name -> resolve(name, routing));
       recountIfNoneIsNamed();
-      filters.values().removeIf(it -> it.others().isEmpty());
-      boolean hasMore = !filters.isEmpty();
+      names.removeIf(it -> routing.down(it).others().isEmpty());
+      boolean hasMore = !names.isEmpty();
       for (int i = 0; i < BATCHES_MAX && hasMore; i++) {
-        hasMore = examineBatch(filters);
+        hasMore = examineBatch(names, routing);
       }
     } catch (DefraException failure) {
       if (failure.code() != ErrorCode.STORAGE_FULL) { // the status has the full disk
@@ -99,13 +116,13 @@ final class OtherGroupWrites {
     }
   }
 
-  private void resolve(String name, GroupFlows.Filters filters) {
+  private void resolve(String name, HubGroupRouting routing) {
     List<DocId> ended =
         database.read(
             transaction ->
                 new AccountStore(transaction)
                     .named(Reason.OTHER_GROUP, name).stream()
-                        .filter(isForOthers(transaction, name, filters).negate())
+                        .filter(isForOthers(transaction, name, routing).negate())
                         .toList());
     if (!ended.isEmpty()) {
       ConflictRetry.OWN.commit(
@@ -114,18 +131,18 @@ final class OtherGroupWrites {
   }
 
   /** Returns whether the log may have further entries. */
-  private boolean examineBatch(Map<String, GroupFlows.Filters> filters) {
+  private boolean examineBatch(List<String> names, HubGroupRouting routing) {
     Map<String, List<DocId>> found = new HashMap<>();
     LogBatch batch;
     try (Transaction transaction = database.begin(true)) {
       byte[] stored = transaction.local().get(Space.ACCOUNT, POSITION);
       batch = LogBatch.read(transaction, stored == null ? 0 : new ByteSource(stored).varint());
-      filters.forEach(
-          (name, down) ->
+      names.forEach(
+          name ->
               found.put(
                   name,
                   written(transaction, batch, name).stream()
-                      .filter(isForOthers(transaction, name, down))
+                      .filter(isForOthers(transaction, name, routing))
                       .toList()));
     }
     if (!batch.entries().isEmpty()) {
@@ -147,34 +164,31 @@ final class OtherGroupWrites {
     return batch.entries().stream()
         .filter(
             entry -> OwnCommits.isOwn(entry) && LoggedCollection.id(transaction, entry).equals(id))
+        .filter(entry -> !isRouted(transaction, entry))
         .map(LogEntry::docId)
         .filter(Objects::nonNull)
         .distinct()
         .toList();
   }
 
-  private Predicate<DocId> isForOthers(
-      Transaction transaction, String name, GroupFlows.Filters filters) {
+  private static Predicate<DocId> isForOthers(
+      Transaction transaction, String name, HubGroupRouting routing) {
     CollectionVersion collection = transaction.catalog().activeByName(name).orElse(null);
     if (collection == null) {
       return any -> false;
     }
+    Predicate<Function<String, Value>> test = routing.forOthers(transaction.catalog(), collection);
     return docId ->
         transaction
             .documents(Principal.NODE)
             .get(collection, docId, false)
-            .filter(it -> !matches(transaction, collection, filters.own(), it))
-            .filter(it -> matches(transaction, collection, filters.others(), it))
+            .filter(it -> test.test(field -> it.value(collection.indexOf(field))))
             .isPresent();
   }
 
-  private boolean matches(
-      Transaction transaction,
-      CollectionVersion collection,
-      Set<String> filters,
-      StoredDocument document) {
-    return filters.stream()
-        .flatMap(filter -> scopes.test(collection, filter, transaction.catalog()).stream())
-        .anyMatch(it -> it.predicate().test(field -> document.value(collection.indexOf(field))));
+  /** Returns whether the other groups get a write from their own sinks. */
+  private static boolean isRouted(Transaction transaction, LogEntry entry) {
+    return entry.origin() instanceof Origin.Ingest ingest
+        && transaction.local().get(Space.ACCOUNT, HubGroupRouting.sinkKey(ingest.sink())) != null;
   }
 }

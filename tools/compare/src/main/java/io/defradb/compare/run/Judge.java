@@ -9,8 +9,12 @@ import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.snapshot.DocumentLookup.Found;
 import io.defradb.connect.source.snapshot.DocumentLookup.State;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -63,10 +67,56 @@ final class Judge {
     Row row = document.row;
     return row != null
         && document.rowCount == 1
+        && !differsAmongGroups(document)
         && document.expected.stream()
             .anyMatch(
                 it ->
                     hasCommit(row, it) && otherValues(row, it).isEmpty() && !mayLackMerge(row, it));
+  }
+
+  private boolean differsAmongGroups(DocumentRows document) {
+    return document.expected.stream()
+        .anyMatch(it -> !Arrays.equals(it.values(), document.expected.get(0).values()));
+  }
+
+  /**
+   * Decides about a DocID whose values differ between groups. The row is right if its group has the
+   * commits of the others, as after a site has moved.
+   */
+  private Decision ofSeveralGroups(
+      DocumentRows document, Row row, List<Answer> answers, Answer relevant)
+      throws InterruptedException {
+    List<Answer> holders =
+        answers.stream().filter(it -> expectedAt(it, document).isPresent()).toList();
+    if (holders.stream().anyMatch(it -> it.found().seq() > it.node().point())) {
+      return relevant.accept(Verdict.NEWER); // a record for all groups may have been under way
+    }
+    List<String> commits = document.expected.stream().flatMap(it -> it.commits().stream()).toList();
+    for (Answer holder : holders) {
+      if (holder.node().collection().locate(commits).stream().allMatch(seq -> seq > 0)) {
+        Row newest = expectedAt(holder, document).orElseThrow();
+        return hasCommit(row, newest) && otherValues(row, newest).isEmpty()
+            ? holder.accept(Verdict.EQUAL)
+            : stale(row, newest, holder);
+      }
+    }
+    String groups =
+        holders.stream()
+            .map(it -> it.node().group().isEmpty() ? "defradb.url" : it.node().group())
+            .collect(Collectors.joining(" and "));
+    String reason =
+        "a collision: the groups "
+            + groups
+            + " have different documents with this DocID, which share one row. Make the site a part of the key";
+    return new Decision(
+        new Finding(document.docId, Verdict.STALE, reason, relevant.node().group(), State.UNKNOWN),
+        false);
+  }
+
+  private static Optional<Row> expectedAt(Answer answer, DocumentRows document) {
+    return document.expected.stream()
+        .filter(it -> it.feed().equals(answer.node().collection().feedId()))
+        .findFirst();
   }
 
   /** Returns whether the row is older than a concurrent commit whose values cannot be compared. */
@@ -103,13 +153,16 @@ final class Judge {
     for (int i = 0; i < documents.size(); i++) {
       int position = i;
       DocumentRows document = documents.get(i);
-      Answer answer =
-          byNode.stream()
-              .map(answers -> answers.get(position))
-              .min(mostRelevantFirst(document))
-              .orElseThrow();
+      List<Answer> answers = byNode.stream().map(it -> it.get(position)).toList();
+      Answer answer = Collections.min(answers, mostRelevantFirst(document));
       Row row = document.row;
-      decisions.add(row == null ? withoutRow(document, answer) : withRow(document, row, answer));
+      if (row == null) {
+        decisions.add(withoutRow(document, answer));
+      } else if (document.rowCount == 1 && differsAmongGroups(document)) {
+        decisions.add(ofSeveralGroups(document, row, answers, answer));
+      } else {
+        decisions.add(withRow(document, row, answer));
+      }
     }
     return decisions;
   }
@@ -146,10 +199,7 @@ final class Judge {
   /** Prefers the hub group that has had the document, and then the one that knows most about it. */
   private static Comparator<Answer> mostRelevantFirst(DocumentRows document) {
     Row row = document.row;
-    return Comparator.comparing(
-            (Answer it) ->
-                document.expected.stream()
-                    .noneMatch(own -> own.feed().equals(it.node().collection().feedId())))
+    return Comparator.comparing((Answer it) -> expectedAt(it, document).isEmpty())
         .thenComparing(it -> it.state() == State.UNKNOWN || it.state() == State.ABSENT)
         .thenComparing(it -> row == null || !it.node().collection().continuesFeed(row.feed()))
         .thenComparing(Answer::state);

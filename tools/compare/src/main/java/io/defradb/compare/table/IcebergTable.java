@@ -5,6 +5,7 @@ import io.defradb.compare.row.ValueHash;
 import io.defradb.connect.iceberg.column.Columns;
 import io.defradb.connect.iceberg.column.RowMapping;
 import io.defradb.connect.iceberg.event.Change;
+import io.defradb.connect.iceberg.event.ChangeEvents;
 import io.defradb.connect.iceberg.event.OmittedValues;
 import io.defradb.connect.iceberg.event.RejectedRecordException;
 import java.io.IOException;
@@ -106,7 +107,11 @@ public record IcebergTable(
     public List<String> otherColumns() {
       return schema.columns().stream()
           .map(NestedField::name)
-          .filter(name -> !fieldsByColumn.containsKey(name) && !name.equals(OmittedValues.FIELD))
+          .filter(
+              name ->
+                  !fieldsByColumn.containsKey(name)
+                      && !name.equals(OmittedValues.FIELD)
+                      && !name.equals(ChangeEvents.GROUP))
           .filter(name -> Columns.OWN.findField(name) == null)
           .toList();
     }
