@@ -23,6 +23,11 @@ final class ReceivingStream extends MessageReader {
   /** Well below the timeouts of senders. */
   private static final Duration WAITING_PAUSE = Duration.ofSeconds(3);
 
+  /**
+   * The pauses for which one slow merge extends the timeout. Sending it again would only add load.
+   */
+  private static final int STALLED_PAUSES_MAX = 10;
+
   private final Stream stream;
   private final BatchQueue queue;
   private final BatchQueue.Source source;
@@ -31,6 +36,7 @@ final class ReceivingStream extends MessageReader {
   private final Queue<CompletableFuture<Bytes>> unanswered = new ArrayDeque<>();
   private EventLoop.@Nullable Timer timer;
   private boolean isOver;
+  private int stalledPauses;
 
   ReceivingStream(Stream stream, BatchQueue queue, Runnable onEnd) {
     super(stream, BatchServer.DESCRIPTOR.limits().requestBytesMax());
@@ -80,11 +86,12 @@ final class ReceivingStream extends MessageReader {
     timer = stream.connection().loop().schedule(WAITING_PAUSE, () -> reportWait(finished, oldest));
   }
 
-  /** Extends the sender's timeout, but only while this node makes progress with other batches. */
+  /** Extends the sender's timeout, unless this node has finished no batch for a long time. */
   private void reportWait(long finishedBefore, @Nullable Object oldestBefore) {
     timer = null;
+    stalledPauses = queue.countFinished() > finishedBefore ? 0 : stalledPauses + 1;
     if (!isOver && !unanswered.isEmpty()) {
-      if (unanswered.element().equals(oldestBefore) && queue.countFinished() > finishedBefore) {
+      if (unanswered.element().equals(oldestBefore) && stalledPauses <= STALLED_PAUSES_MAX) {
         write(BatchMessages.encode(BatchMessages.Response.WAITING));
       }
       awaitPause();

@@ -204,7 +204,7 @@ final class DagFetch {
     var isTaken = new CompletableFuture<Boolean>();
     onWorker(
         () -> {
-          boolean isAnyMissing = false;
+          int wanted = 0;
           for (Bytes block : blocks) {
             Cid cid = BlockCodec.cid(block.unsafeArray());
             boolean isWanted;
@@ -212,11 +212,15 @@ final class DagFetch {
               isWanted = missing.remove(cid);
             }
             if (isWanted) {
-              isAnyMissing = true;
+              wanted++;
               arrived(cid, block);
             }
           }
-          isTaken.complete(isAnyMissing);
+          if (wanted < blocks.size() && lacksNothing()) {
+            isTaken.cancel(false); // the sender has reached commits that this node has
+          } else {
+            isTaken.complete(wanted > 0);
+          }
         });
     var unused =
         result.whenComplete(
@@ -228,6 +232,10 @@ final class DagFetch {
               }
             });
     return isTaken;
+  }
+
+  private synchronized boolean lacksNothing() {
+    return missing.isEmpty();
   }
 
   /** Processes a new block. Called on a worker. */

@@ -32,6 +32,14 @@ final class SubDagResponder extends MessageReader {
 
   private static final Duration IDLE_MAX = SubDags.DESCRIPTOR.limits().timeout();
 
+  /**
+   * A traversal passes the requester's heads if these are concurrent. Early messages let the
+   * requester end it as soon as it has the missing part.
+   */
+  private static final int FIRST_LEVELS = 16;
+
+  private static final int LEVELS_MAX = 512;
+
   private final Stream stream;
   private final BlockSource source;
   private final Services services;
@@ -45,6 +53,8 @@ final class SubDagResponder extends MessageReader {
   private @Nullable SubDagWalk walk;
   private EventLoop.@Nullable Timer timeout;
   private boolean isOver;
+  private int levels;
+  private int flushLevel = FIRST_LEVELS;
 
   /**
    * The services shared by all responses.
@@ -143,7 +153,9 @@ final class SubDagResponder extends MessageReader {
       giveUp();
       return;
     }
-    if (frames.bytes() >= messageBytes) {
+    levels++;
+    if (frames.bytes() >= messageBytes || (levels >= flushLevel && !frames.isEmpty())) {
+      flushLevel = levels + Math.min(levels, LEVELS_MAX);
       stream
           .write(nextMessage())
           .whenComplete(
