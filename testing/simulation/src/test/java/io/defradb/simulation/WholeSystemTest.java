@@ -124,6 +124,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenAnOfflineDeletion_whenAnEqualDocumentHasLeftTheFilter_thenItIsStillDelivered() {
+    Simulation.Result result =
+        Simulation.run(
+            5002,
+            Catalog.parse(
+                "source,writes,new_key,used_documents,filters,moves,deletes,new_fields,evictions,fetches,erasures,sink,kills,partitions,slow_links,repeated_commits,new_labels,lake,task_kills,offset_changes,new_topics,compactions,truncations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenHubsThatForget_whenAnOldCommitIsRepeatedDuringAReturn_thenNoOlderStateStays() {
     Simulation.Result result =
         Simulation.run(

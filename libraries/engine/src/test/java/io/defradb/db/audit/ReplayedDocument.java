@@ -162,6 +162,12 @@ final class ReplayedDocument {
     return isDeleted;
   }
 
+  /** Applies an entry that repeats a commit, and changes no value. */
+  LogEntry.Op repeat(LogEntry entry) {
+    lastSeq = entry.seq();
+    return LogEntry.Op.UPDATE;
+  }
+
   long lastSeq() {
     return lastSeq;
   }

@@ -180,7 +180,14 @@ public final class StoreAudit {
     ReplayedDocument document =
         documents.computeIfAbsent(docId, any -> new ReplayedDocument(snapshot));
     documentCollections.put(docId, version.collectionId());
-    LogEntry.Op op = document.apply(entry, block(blocks, entry), blocks, version);
+    // A document that becomes public is logged again, with a commit that it already has.
+    boolean isRepeated =
+        blocks.isEmpty()
+            && transaction.commits().entry(entry.cid()).orElseThrow().seq() < entry.seq();
+    LogEntry.Op op =
+        isRepeated
+            ? document.repeat(entry)
+            : document.apply(entry, block(blocks, entry), blocks, version);
     assertThat(op).as("operation of %d", entry.seq()).isEqualTo(entry.op());
     LogImage image = log.image(entry.seq()).orElseThrow();
     assertThat(image.before()).as("image before %d", entry.seq()).isEqualTo(lastImages.get(docId));

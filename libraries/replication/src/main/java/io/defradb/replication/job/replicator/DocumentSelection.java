@@ -138,7 +138,7 @@ final class DocumentSelection {
    * Returns whether this node has deleted a document of a flow. The peer may have it from another
    * node, or by a push whose record a power cut or a restore has removed. A document that this node
    * has created counts only if it was deleted within the filter, because a hub would otherwise get
-   * it without its deletion.
+   * it without its deletion. A concurrent head shows that the peer has the document already.
    */
   private boolean isCopyOfFlow(
       CollectionVersion collection, CollectionFilter filter, StoredDocument document) {
@@ -149,6 +149,7 @@ final class DocumentSelection {
             .flatMap(head -> transaction.commits().entry(head).stream())
             .anyMatch(OwnCommits::isOwn)
         && (matcher.matches(transaction, collection, filter, document)
+            || heads.size() > 1
             || new OwnCommits(transaction.commits())
                 .creation(heads)
                 .filter(OwnCommits::isOwn)
