@@ -1,4 +1,4 @@
-# Both connectors on a worker of Strimzi. docs/kubernetes.md has the steps.
+# The three connectors on a worker of Strimzi. docs/kubernetes.md has the steps.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnect
 metadata:
@@ -25,6 +25,9 @@ spec:
       - name: defradb-sink
         artifacts:
           - {type: zip, url: "https://files.example.org/defradb-kafka-connect-sink-0.4.0.zip"}
+      - name: defradb-iceberg
+        artifacts:
+          - {type: zip, url: "https://files.example.org/defradb-kafka-connect-iceberg-0.4.0.zip"}
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnector
@@ -61,4 +64,20 @@ spec:
     key.converter: org.apache.kafka.connect.storage.StringConverter
     value.converter: org.apache.kafka.connect.json.JsonConverter
     value.converter.schemas.enable: false
+    consumer.override.isolation.level: read_committed
+---
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaConnector
+metadata:
+  name: lake
+  labels: {strimzi.io/cluster: defradb}
+spec:
+  class: io.defradb.connect.iceberg.DefraIcebergSinkConnector
+  tasksMax: 1
+  config:
+    topics: defradb.Reading
+    iceberg.tables: lake.reading
+    iceberg.catalog.type: rest
+    iceberg.catalog.uri: http://iceberg-catalog:8181
+    iceberg.fail-on-old-compacted-topic: true
     consumer.override.isolation.level: read_committed
