@@ -133,7 +133,8 @@ final class RocksDbOptions implements AutoCloseable {
         options.setDisableAutoCompactions(access == ColumnFamily.Access.RETIRED);
       }
       case SCAN -> {
-        table.setFilterPolicy(bloom).setBlockSize(16 * KIB);
+        // An index leads to scattered documents, and each look-up loads a whole block.
+        table.setFilterPolicy(bloom).setBlockSize(4 * KIB);
         options
             .setCompressionType(
                 isSealed ? CompressionType.NO_COMPRESSION : CompressionType.LZ4_COMPRESSION)
