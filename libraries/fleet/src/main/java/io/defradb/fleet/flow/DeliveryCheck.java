@@ -39,6 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class DeliveryCheck {
   private static final Duration CONFIRMATION_DELAY = Duration.ofMinutes(5);
+  private static final Duration EARLY_CONFIRMATION_DELAY = Duration.ofSeconds(5);
   private static final Duration PUSH_PAUSE = Duration.ofSeconds(1);
   private static final int ENTRIES_MAX = 10_000;
   private static final int UNCONFIRMED_MAX = 50_000;
@@ -189,9 +190,16 @@ final class DeliveryCheck {
 
   /** Schedules a confirmation, because the log has grown. */
   void changed() {
-    if (isComplete && confirmations.isIdle()) {
+    if (isComplete && isFarAhead()) {
+      confirmations.request(EARLY_CONFIRMATION_DELAY);
+    } else if (isComplete && confirmations.isIdle()) {
       confirmations.request(services.scheduler().vary(CONFIRMATION_DELAY));
     }
+  }
+
+  /** Returns whether the check after a restart would have to name many commits. */
+  private boolean isFarAhead() {
+    return services.database().read(it -> it.log().newestSeq()) - load().confirmed() > ENTRIES_MAX;
   }
 
   private Outcome confirm() {
@@ -208,7 +216,8 @@ final class DeliveryCheck {
       scope.after(client.check(PullRequest.Check.EMPTY), result -> store(result, seq, filters));
     }
     return isBehind
-        ? new Outcome.Repeat(services.scheduler().vary(CONFIRMATION_DELAY))
+        ? new Outcome.Repeat(
+            isFarAhead() ? EARLY_CONFIRMATION_DELAY : services.scheduler().vary(CONFIRMATION_DELAY))
         : Outcome.DONE;
   }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts what a hub reads for one device, among the documents of another site. */
@@ -147,5 +148,22 @@ class HubCostTest {
         .filteredOn(it -> it.name().equals("north"))
         .singleElement()
         .satisfies(it -> assertThat(it.report().backlog()).isEqualTo(2));
+  }
+
+  @Test
+  @Tag("long")
+  void givenManyRecentWrites_whenAHubRestarts_thenTheOtherHubDoesNotNameThemAll() {
+    SimulatedMember second = fleet.joinHub("hub-b");
+    fleet.run(Duration.ofSeconds(10));
+    IntStream.range(0, 6000).forEach(i -> write(fleet.hub, "Note", "elsewhere"));
+    awaitNotes(second, 6000);
+    fleet.run(Duration.ofSeconds(15));
+    second.stop();
+    long before = fleet.hub.host().traffic().sentBytes();
+
+    second.start();
+    fleet.run(Duration.ofSeconds(60));
+
+    assertThat(fleet.hub.host().traffic().sentBytes() - before).isLessThan(50_000);
   }
 }
