@@ -62,11 +62,14 @@ class ReleasedMemberChangeTest {
       FleetFile.apply(hub, hubs, "unit: String @index");
 
       old.start();
+      // A description of 0.3.0 has its time, so the hub knows that the later file is not in force.
+      String list =
+          release.isAtLeast(NodeProgram.RELEASE_0_3_0) ? "/report/problems" : "/report/notes";
 
       eventually(
           () ->
-              assertThat(FleetFile.member(hub, "hub-0").at("/report/notes").toString())
-                  .contains("Description 3 has displaced"));
+              assertThat(FleetFile.member(hub, "hub-0").at(list).toString())
+                  .contains("Description 3", "has displaced the file"));
     }
   }
 }

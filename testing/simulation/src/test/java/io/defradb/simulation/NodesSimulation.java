@@ -26,7 +26,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -406,7 +405,19 @@ final class NodesSimulation {
       assertThat(node.isCaughtUp()).as("%s: %s", node.name(), node.replication().status()).isTrue();
       StoreAudit.run(replica.store(), replica.database());
       List<Cid> logged =
-          replica.log(0).stream().map(LogEntry::cid).filter(Objects::nonNull).toList();
+          replica.log(0).stream()
+              .filter(
+                  entry ->
+                      replica
+                          .database()
+                          .read(
+                              it ->
+                                  it.log()
+                                      .record(entry.seq())
+                                      .orElseThrow()
+                                      .hasBlocks())) // the audit checks repeated entries
+              .map(LogEntry::cid)
+              .toList();
       assertThat(logged).as(node.name()).doesNotHaveDuplicates();
     }
     one.assertIntact();
