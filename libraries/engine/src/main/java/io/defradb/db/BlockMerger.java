@@ -143,4 +143,9 @@ public interface BlockMerger {
 
   /** Returns the decrypted CBOR value of an applied field block; CBOR null for a secret field. */
   Bytes value(Cid fieldBlock);
+
+  /**
+   * Returns whether the last merge was about a new document, and has deferred none of its fields.
+   */
+  boolean wasPlainCreation();
 }

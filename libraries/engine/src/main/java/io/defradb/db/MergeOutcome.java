@@ -21,9 +21,16 @@ public sealed interface MergeOutcome {
    *     tip, then the tip; empty if the tip is applied. Merging only the tip works, too, but visits
    *     all remaining commits each time
    * @param violations violated unique indexes; the documents were applied anyway
+   * @param isPlainCreation whether the document is new and shows all values, so that it has no
+   *     problem to report
    */
-  record Applied(int commits, List<Cid> left, List<DefraException> violations)
+  record Applied(
+      int commits, List<Cid> left, List<DefraException> violations, boolean isPlainCreation)
       implements MergeOutcome {
+    public Applied(int commits, List<Cid> left, List<DefraException> violations) {
+      this(commits, left, violations, false);
+    }
+
     public Applied {
       left = List.copyOf(left);
       violations = List.copyOf(violations);

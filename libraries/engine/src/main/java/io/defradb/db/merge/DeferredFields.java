@@ -39,6 +39,8 @@ public final class DeferredFields {
   /** The collections in which this instance has found no chains, and has added none since. */
   private final Set<Integer> complete = new HashSet<>();
 
+  private boolean hasNoted;
+
   public DeferredFields(LocalState local) {
     this.local = local;
   }
@@ -49,6 +51,7 @@ public final class DeferredFields {
   /** Adds a block of an unknown field. Its parents must have been added before. */
   void note(int collection, String field, DocId docId, Cid cid, Block block) {
     complete.remove(collection);
+    hasNoted = true;
     byte[] key = key(collection, field, docId);
     HeadSet heads =
         new HeadSet(HeadList.decode(local.get(Space.LATE_FIELD, key)))
@@ -62,6 +65,7 @@ public final class DeferredFields {
    */
   void noteTypeMismatch(int collection, String field, DocId docId, Cid cid, Block block) {
     complete.remove(collection);
+    hasNoted = true;
     byte[] key = key(collection, field, docId);
     List<Head> heads = HeadList.decode(local.get(Space.LATE_FIELD, key));
     if (heads.isEmpty() || block.delta() instanceof Delta.Lww) {
@@ -70,6 +74,11 @@ public final class DeferredFields {
       heads.add(new Head(cid, height));
       local.put(Space.LATE_FIELD, key, HeadList.encode(heads));
     }
+  }
+
+  /** Returns whether this instance has added a block. */
+  boolean hasNoted() {
+    return hasNoted;
   }
 
   boolean isEmpty() {

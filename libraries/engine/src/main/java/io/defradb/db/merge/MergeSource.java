@@ -124,6 +124,10 @@ final class MergeSource {
         : decoder.decode(cid, raw).delta();
   }
 
+  boolean hasNewDocument() {
+    return newDocument != null;
+  }
+
   private boolean isOfNewDocument(Cid cid) {
     Delta delta = newDocument == null ? null : fetchedDelta(cid);
     return delta != null && Objects.equals(CommitAccess.docId(delta), newDocument);

@@ -197,6 +197,12 @@ final class MergeTransactions {
     MergeOutcome outcome =
         merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, admission);
     rights.requireComplete();
-    return outcome;
+    return outcome instanceof MergeOutcome.Applied applied
+            && applied.commits() > 0
+            && applied.violations().isEmpty()
+            && merger.wasPlainCreation()
+            && transaction.catalog().activeById(collection.collectionId()).isPresent()
+        ? new MergeOutcome.Applied(applied.commits(), applied.left(), List.of(), true)
+        : outcome;
   }
 }

@@ -247,4 +247,9 @@ public final class StoreMerger implements BlockMerger {
   public Bytes value(Cid fieldBlock) {
     return context.value(source.requireBlock(fieldBlock));
   }
+
+  @Override
+  public boolean wasPlainCreation() {
+    return source.hasNewDocument() && !context.deferredFields().hasNoted();
+  }
 }

@@ -218,7 +218,8 @@ public final class HubBenchmark implements Callable<Integer> {
             load(hub, api, type, rate));
       }
     }
-    NodeProcess.pause(2000);
+    NodeProcess.pause(10_000); // the hub flushes and collects its garbage after a load
+
     long before = hub.workMicros();
     NodeProcess.pause(10_000);
     System.out.printf(

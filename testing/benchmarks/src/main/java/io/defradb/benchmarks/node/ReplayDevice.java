@@ -81,6 +81,17 @@ final class ReplayDevice implements AutoCloseable {
             .join();
     Identify.serve(tcp.host(), key, "benchmark", InstantSource.system());
     Ping.serve(tcp.host());
+    tcp.host()
+        .handle(
+            List.of(RecordExchange.PROTOCOL),
+            stream ->
+                stream
+                    .readToEnd(MESSAGE_BYTES_MAX, TIMEOUT)
+                    .thenRun(
+                        () -> {
+                          stream.write(inventory().encode());
+                          stream.closeWrite();
+                        }));
     sender =
         new BatchSender(tcp.host(), new FlowPacer(() -> FlowSettings.DEFAULT, System::nanoTime));
     report().join();
@@ -99,7 +110,16 @@ final class ReplayDevice implements AutoCloseable {
         .toCompletableFuture();
   }
 
-  /** Sends a report, with the hub's own inventory of records. */
+  /** Returns the hub's own inventory of records, so that it sends none. */
+  private Fields inventory() {
+    return new Fields()
+        .put("c", hello.bytes("c"))
+        .put("n", hello.number("n"))
+        .put("d", hello.bytes("d"))
+        .put("r", hello.bytes("r"))
+        .put("v", 0L);
+  }
+
   CompletableFuture<Fields> report() {
     var report =
         new MemberReport(
@@ -116,14 +136,7 @@ final class ReplayDevice implements AutoCloseable {
             List.of());
     return call(
         RecordExchange.PROTOCOL,
-        new Fields()
-            .put("c", hello.bytes("c"))
-            .put("n", hello.number("n"))
-            .put("d", hello.bytes("d"))
-            .put("r", hello.bytes("r"))
-            .put("v", 0L)
-            .put("a", 0L)
-            .put("report", ReportCodec.encode(report)));
+        inventory().put("a", 0L).put("report", ReportCodec.encode(report)));
   }
 
   /**

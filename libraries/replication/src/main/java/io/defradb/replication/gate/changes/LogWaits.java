@@ -24,7 +24,7 @@ final class LogWaits implements ConnectionListener, AutoCloseable {
   private static final Duration DELAY = Duration.ofMillis(4);
 
   /** Further delay for each waiting request, which limits the share of time spent on scans. */
-  private static final Duration DELAY_PER_WAIT = Duration.ofNanos(50_000);
+  private static final Duration DELAY_PER_WAIT = Duration.ofNanos(100_000);
 
   private final EventLoop loop;
   private final Task scans;

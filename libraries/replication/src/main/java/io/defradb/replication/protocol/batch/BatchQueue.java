@@ -38,9 +38,9 @@ final class BatchQueue {
   /**
    * Among many streams, batches wait for each other, so that they share wake-ups and disk syncs.
    */
-  private static final int STREAMS_PER_MILLISECOND = 32;
+  private static final int STREAMS_PER_MILLISECOND = 16;
 
-  private static final int GATHERING_MILLIS_MAX = 30;
+  private static final int GATHERING_MILLIS_MAX = 60;
 
   /** Maximum size of all waiting batches, and the guaranteed share of a peer. */
   private static final int BYTES_MAX = 32 << 20;

@@ -52,6 +52,9 @@ final class ReceivedProblems {
 
   List<Problem> find(
       Transaction transaction, BlockMerger merger, ReportedCommit commit, MergeOutcome outcome) {
+    if (outcome instanceof MergeOutcome.Applied applied && applied.isPlainCreation()) {
+      return List.of();
+    }
     var problems =
         new CommitProblems(
             transaction,
