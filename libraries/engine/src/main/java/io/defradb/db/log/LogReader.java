@@ -8,11 +8,8 @@ import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,20 +23,10 @@ public final class LogReader {
 
   private static final int CACHED_BYTES_MAX = 1 << 20;
 
-  private static final int CACHED_FRAMES_MAX = 32;
-
   private final Snapshot snapshot;
 
   /** The frame that was read last. The next request is usually for a neighbouring entry. */
   private @Nullable Frame cached;
-
-  /**
-   * The frames of earlier look-ups by key, because a history leads through the same frames again
-   * and again.
-   */
-  private final NavigableMap<Long, Frame> lookedUp = new TreeMap<>();
-
-  private long lookedUpBytes;
 
   public LogReader(Snapshot snapshot) {
     this.snapshot = snapshot;
@@ -78,24 +65,10 @@ public final class LogReader {
     if (seq < 1 || seq > Long.MAX_VALUE - Frame.SPAN_MAX) {
       return Optional.empty();
     }
-    Map.Entry<Long, Frame> earlier = lookedUp.ceilingEntry(seq);
-    if (earlier != null && earlier.getValue().records().get(0).firstSeq() <= seq) {
-      return Optional.of(earlier.getValue());
-    }
     var range = new KeyRange(LogKeys.seq(seq), LogKeys.seq(seq + Frame.SPAN_MAX));
     try (Cursor cursor = snapshot.cursor(LogKeys.ENTRIES, range, false)) {
-      return cursor.next() ? Optional.of(remember(decode(cursor))) : Optional.empty();
+      return cursor.next() ? Optional.of(decode(cursor)) : Optional.empty();
     }
-  }
-
-  private Frame remember(Frame frame) {
-    lookedUp.put(frame.key(), frame);
-    lookedUpBytes += frame.plainBytes();
-    if (lookedUpBytes > CACHED_BYTES_MAX || lookedUp.size() > CACHED_FRAMES_MAX) {
-      lookedUp.clear();
-      lookedUpBytes = 0;
-    }
-    return frame;
   }
 
   private Frame decode(Cursor cursor) {

@@ -35,6 +35,7 @@ final class ValueSealer {
   private final SecretKey key;
   private final IntFunction<SecretKey> keyOfEpoch;
   private final AtomicLong counter = new AtomicLong();
+  private final OpenedValues opened = new OpenedValues();
 
   /** A cipher expands each new key, and a scan meets the epochs in any order. */
   private final ThreadLocal<@Nullable Cipher[]> ciphers =
@@ -69,6 +70,12 @@ final class ValueSealer {
 
   /** Decrypts a value. Throws CORRUPT if it was not encrypted for this column family and key. */
   byte[] open(ColumnFamily columnFamily, byte[] storeKey, byte[] sealed) {
+    return OpenedValues.isWorthKeeping(sealed)
+        ? opened.open(columnFamily, storeKey, sealed, () -> decrypt(columnFamily, storeKey, sealed))
+        : decrypt(columnFamily, storeKey, sealed);
+  }
+
+  private byte[] decrypt(ColumnFamily columnFamily, byte[] storeKey, byte[] sealed) {
     if (sealed.length < 3 + TAG_BYTES || sealed[0] != VERSION) {
       throw corrupt(columnFamily, null);
     }

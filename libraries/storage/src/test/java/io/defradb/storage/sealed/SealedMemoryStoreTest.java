@@ -158,4 +158,19 @@ class SealedMemoryStoreTest extends KeyValueStoreContract {
       assertThat(cursor.next()).isFalse();
     }
   }
+
+  @Test
+  void aLargeValueThatWasReadOftenIsStillAuthenticated() {
+    String large = "frame ".repeat(1000);
+    write(store, "a", large);
+    for (int i = 0; i < 4; i++) {
+      byte[] value = read(store, "a");
+      assertThat(value).isEqualTo(bytes(large));
+      value[0]++;
+    }
+    byte[] sealed = read(below, "a");
+    assertCorrupt("b", sealed);
+    sealed[100]++;
+    assertCorrupt("a", sealed);
+  }
 }
