@@ -128,14 +128,8 @@ final class LossCheck {
     return table.progress();
   }
 
-  /**
-   * Returns the time before which a partition has lost no tombstone. A partition that the table has
-   * never opened is newer than the others, and can have the deletes of their documents.
-   */
   long readMillis(CurrentStateTable.Progress stored, int partition) {
-    Map<Integer, Long> times = stored.readMillis();
-    return times.getOrDefault(
-        partition, times.values().stream().min(Long::compare).orElse(newTableMillis()));
+    return Compaction.readMillis(stored.readMillis(), partition, newTableMillis());
   }
 
   /**

@@ -183,7 +183,7 @@ class LostRecordsTest extends LakeFixture {
 
     lake.table().manageSnapshots().rollbackTo(first).commit();
 
-    assertThatThrownBy(() -> running.maintain(() -> true)).hasMessageContaining("rolled back");
+    assertThatThrownBy(() -> running.maintain()).hasMessageContaining("rolled back");
   }
 
   @Test
@@ -208,7 +208,7 @@ class LostRecordsTest extends LakeFixture {
     topic.endSnapshot("shard=0/1 continues= complete=true");
     deliver(running);
 
-    assertThatThrownBy(() -> running.maintain(() -> true)).hasMessageContaining("created again");
+    assertThatThrownBy(() -> running.maintain()).hasMessageContaining("created again");
     assertThat(lake.users()).containsExactly("b Bob 1", "d Dan 1");
   }
 
@@ -311,7 +311,8 @@ class LostRecordsTest extends LakeFixture {
             new IcebergSettings(lake.settings),
             new TestBroker(),
             new DeadLetters(null, metrics),
-            metrics);
+            metrics,
+            Runnable::run);
     sink.open(List.of(partitions).stream().map(it -> new TopicPartition(topic.name, it)).toList());
     return sink;
   }

@@ -3,6 +3,7 @@ package io.defradb.connect.consumer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -34,6 +35,15 @@ public final class Compaction {
           "Expired tombstones are not noticed without the right DescribeConfigs for the topic "
               + topic);
     }
+  }
+
+  /**
+   * Returns the time before which a partition has lost no tombstone. A partition without a time is
+   * newer than the others, and can have the deletes of their documents.
+   */
+  public static long readMillis(Map<Integer, Long> times, int partition, long ofNewReader) {
+    return times.getOrDefault(
+        partition, times.values().stream().min(Long::compare).orElse(ofNewReader));
   }
 
   public boolean isEnabled() {

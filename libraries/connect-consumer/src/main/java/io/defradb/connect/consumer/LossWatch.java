@@ -137,7 +137,9 @@ public final class LossWatch {
         trimmed.add(partition);
       }
       starts.put(partition, offsets.merge(partition, beginning, Math::max));
-      readMillis.putIfAbsent(partition, clock.millis());
+      readMillis.putIfAbsent(
+          partition,
+          Compaction.readMillis(isKnown ? readMillis : Map.of(), partition, clock.millis()));
     }
     return starts;
   }

@@ -65,6 +65,17 @@ class LossWatchTest {
   }
 
   @Test
+  void givenAPartitionThatWasAddedDuringAStop_whenOpened_thenItIsAsOldAsTheOthers() {
+    now += 100 * HOUR;
+    LossWatch watch = watch(false);
+    watch.resume(STORED);
+
+    watch.open(List.of(0, 1));
+
+    assertThat(watch.progress().readMillis()).containsEntry(1, HOUR);
+  }
+
+  @Test
   void givenANewReaderOfATrimmedTopic_whenOpened_thenItBeginsWithWhatIsLeft() {
     log.beginnings.put(0, 6L);
     LossWatch watch = watch(false);
