@@ -195,6 +195,9 @@ final class QuickstartPipeline implements AutoCloseable {
       connectApi.put(files.resolve(sink + ".json"), Map.of("defradb.url", settings.entry().url()));
     }
     Map<String, String> source = new HashMap<>(sourceSettings);
+    // The demo prints its events, so they have no schemas and no tombstones.
+    source.putIfAbsent("value.converter.schemas.enable", "false");
+    source.putIfAbsent("tombstones.on.delete", "false");
     source.put(
         "defradb.url", String.join(",", settings.hubNodes().stream().map(LocalNode::url).toList()));
     connectApi.put(files.resolve(sample.source() + ".json"), source);
