@@ -77,8 +77,13 @@ public final class FailoverBenchmark implements Callable<Integer> {
 
       hubs.remove(0).kill();
       long killed = System.nanoTime();
+      long cpu = hubs.get(0).workMicros();
       write(period);
       await("the kill of a hub", killed);
+      System.out.println(
+          "The other hub has worked "
+              + (hubs.get(0).workMicros() - cpu) / count
+              + " µs per device");
 
       syncs.parallelStream().forEach(Sync::close);
       hubs.add(NodeProcess.start(command, folder.resolve("a"), port));
