@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.connect.json.JsonConverter;
@@ -54,6 +55,44 @@ class StreamsExamplesTest {
   private static final Map<String, String> COMMITS = Map.of("output.format", "commit");
 
   @TempDir Path folder;
+
+  @Test
+  void givenTheManualsProgram_whenDebeziumsSerdeReadsEvents_thenItCountsTheLiveUsers()
+      throws Exception {
+    String program = Files.readString(Path.of("src/test/java/io/defradb/interop/UsersByAge.java"));
+    assertThat(Path.of("../../docs/streams.md"))
+        .content(UTF_8)
+        .contains(
+            program.substring(program.indexOf("public final"), program.indexOf("\n  private")));
+    try (var topic = new ChangeTopic(place("node"))) {
+      create(topic, "Ann", 1);
+      create(topic, "Cid", 3);
+      String bob = create(topic, "Bob", 2);
+      topic.mutate("update_User(filter: {name: {_eq: \"Ann\"}}, input: {age: 3}) { _docID }");
+      topic.mutate("delete_User(docID: \"" + bob + "\") { _docID }");
+      List<SinkRecord> records = topic.take(6);
+      for (boolean hasSchemas : List.of(true, false)) {
+        try (var driver = driver(UsersByAge.topology());
+            var converter = new JsonConverter()) {
+          converter.configure(Map.of("schemas.enable", hasSchemas), false);
+          var in =
+              driver.createInputTopic(
+                  "defradb.User", new StringSerializer(), new ByteArraySerializer());
+          for (SinkRecord record : records) {
+            in.pipeInput(
+                json(record, true).toString(),
+                converter.fromConnectData("", record.valueSchema(), record.value()));
+          }
+          assertThat(
+                  driver
+                      .createOutputTopic(
+                          "users-by-age", new LongDeserializer(), new LongDeserializer())
+                      .readKeyValuesToMap())
+              .isEqualTo(Map.of(1L, 0L, 2L, 0L, 3L, 2L));
+        }
+      }
+    }
+  }
 
   @Test
   void givenAPatchedCollection_whenRead_thenTableTotalsAndRowsAreTheCollection() throws Exception {
