@@ -7,6 +7,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.random.RandomGenerator;
@@ -110,6 +111,7 @@ public final class Scheduler implements Executor, AutoCloseable {
     if (outcome instanceof Outcome.Failed failed && failed.cause() != null) {
       Throwable cause = failed.cause();
       if (cause instanceof RejectedExecutionException
+          || cause instanceof CancellationException
           || (peer != null && cause instanceof DefraException)) {
         LOG.atDebug()
             .addKeyValue("Peer", peer)
