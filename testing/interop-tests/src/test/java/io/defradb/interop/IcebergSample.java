@@ -20,6 +20,7 @@ public final class IcebergSample {
         .properties()
         .forEach(setting -> settings.put(setting.getKey(), setting.getValue().asText()));
     settings.put("name", "iceberg");
+    settings.put("tasks.max", "2");
     settings.put("iceberg.catalog.s3.endpoint", s3.s3Address());
     settings.put("iceberg.catalog.s3.secret-access-key", SeaweedServer.SECRET);
     return settings;
