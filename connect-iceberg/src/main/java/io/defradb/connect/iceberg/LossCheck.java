@@ -2,8 +2,9 @@ package io.defradb.connect.iceberg;
 
 import io.defradb.connect.consumer.Broker;
 import io.defradb.connect.consumer.Compaction;
+import io.defradb.connect.consumer.LossRules;
+import io.defradb.connect.consumer.LossWatch;
 import io.defradb.connect.consumer.TopicEnds;
-import io.defradb.connect.consumer.TopicLog;
 import io.defradb.connect.iceberg.event.ChangeEvents;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
 import io.defradb.connect.iceberg.table.Batch;
@@ -25,14 +26,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a topic has lost records that its table lacks: by retention, by the expiry of
- * tombstones, or because it was truncated or created again. Compaction and transactions also leave
- * gaps between offsets, so only the broker can tell. For one thread.
+ * Applies the {@link LossRules} in a task of Kafka Connect, which must not wait for the broker, and
+ * may have no access to it. The position is that of the table's batch. For one thread.
  */
 final class LossCheck {
   private static final Logger LOG = LoggerFactory.getLogger(LossCheck.class);
-  private static final Duration INTERVAL = Duration.ofMinutes(1);
-  private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
+  private static final Duration STORE_INTERVAL_MIN = Duration.ofMinutes(1);
   private static final String REMEDY =
       ". To keep the table, set iceberg.fail-on-data-loss=false until it has caught up. Then remove"
           + " that setting and delete the source's offsets, so that a new snapshot brings the"
@@ -43,6 +42,7 @@ final class LossCheck {
   private final CurrentStateTable table;
   private final Batch batch;
   private final Broker broker;
+  private final LossRules rules;
   private final Compaction compaction;
   private final boolean isLossFatal;
   private final boolean isOldTopicFatal;
@@ -77,7 +77,8 @@ final class LossCheck {
     this.table = table;
     this.batch = batch;
     this.broker = broker;
-    this.compaction = new Compaction(topic, broker.endsOf(topic), LOG::warn);
+    this.rules = new LossRules(topic, broker.endsOf(topic), LOG::warn, this::reportLoss);
+    this.compaction = rules.compaction();
     this.isLossFatal = settings.isLossFatal();
     this.isOldTopicFatal = settings.isOldTopicFatal();
     this.queries =
@@ -103,28 +104,17 @@ final class LossCheck {
       requireSameTopic(id);
     }
     batch.identify(id);
-    if (id.equals(stored.topicId())) {
-      batch.noteBeginnings(stored.beginnings());
-      return afterTruncations(stored);
+    var progress = new LossWatch.Progress(stored.topicId(), stored.offsets(), stored.readMillis());
+    LossRules.Continuation next = rules.resume(id, progress, stored.offsets());
+    if (next.isNewTopic()) {
+      table.restartTopic(stored.topicId(), id);
+      return table.progress();
     }
-    reportLoss(createdAgain());
-    table.restartTopic(stored.topicId(), id);
-    return table.progress();
-  }
-
-  private CurrentStateTable.Progress afterTruncations(CurrentStateTable.Progress stored)
-      throws IOException {
-    Map<Integer, Long> truncations =
-        broker.endsOf(topic).findTruncations(stored.offsets(), stored.readMillis());
-    if (truncations.isEmpty()) {
+    batch.noteBeginnings(stored.beginnings());
+    if (next.truncations().isEmpty()) {
       return stored;
     }
-    reportLoss(
-        TopicLog.describeTruncations(topic, truncations)
-            + ", so the table "
-            + name
-            + " may lack records");
-    table.rewind(truncations);
+    table.rewind(next.truncations());
     return table.progress();
   }
 
@@ -231,12 +221,12 @@ final class LossCheck {
     long now = System.currentTimeMillis();
     Optional<String> loss = compaction.findLoss(partition, offset - first, read, now);
     if (loss.isPresent()) {
-      String text = "The table " + name + " may lack records: " + loss.get();
+
       if (isOldTopicFatal && isTableNew) {
-        earlyLoss = text;
+        earlyLoss = loss.get();
         batch.force();
       } else {
-        reportLoss(text);
+        reportLoss(loss.get());
       }
       batch.markRead(partition, now);
     }
@@ -258,13 +248,7 @@ final class LossCheck {
     boolean isExcused =
         beginning <= batch.beginnings().getOrDefault(partition, 0L)
             && (expected == 0 || beginning == expected + 1);
-    boolean isLost = beginning > expected && !isExcused;
-    if (isLost) {
-      reportLoss(
-          "The table %s has %s-%d up to offset %d, but the topic has deleted the records before %d"
-              .formatted(name, topic, partition, expected, beginning));
-    }
-    return isLost;
+    return !isExcused && rules.checkBeginning(partition, expected, beginning);
   }
 
   /** Returns whether records before the last checked one may be missing from the table. */
@@ -292,11 +276,11 @@ final class LossCheck {
       if (!batch.beginnings().isEmpty() && ends.size() > batch.beginnings().size()) {
         compaction.noteAddedPartitions();
       }
-      Duration period = compaction.idlePeriod();
+
       if (compaction.isEnabled()) {
-        noteIdlePartitions(ends, period);
+        noteIdlePartitions(ends);
       }
-      dueNanos = System.nanoTime() + min(INTERVAL, max(INTERVAL_MIN, period)).toNanos();
+      dueNanos = System.nanoTime() + rules.interval().toNanos();
     } catch (ConnectException e) {
       throw e;
     } catch (KafkaException e) {
@@ -386,7 +370,7 @@ final class LossCheck {
       batch.force(); // A table of an earlier release may get no further record of this topic.
     } else if (!known.equals(id)) {
       throw new ConnectException(
-          createdAgain()
+          ofTable(rules.createdAgain())
               + (isLossFatal
                   ? REMEDY
                   : ". Restart the tasks, which then begin at its first record"));
@@ -398,53 +382,32 @@ final class LossCheck {
     batch.noteBeginnings(broker.endsOf(topic).beginnings());
     for (int partition : batch.starts().keySet()) {
       long beginning = batch.beginnings().getOrDefault(partition, 0L);
-      if (beginning > batch.next(partition)) {
-        LOG.warn(
-            "{}-{} has deleted its offsets before {}, so the table {} may lack changes until the"
-                + " source sends a new snapshot",
-            topic,
-            partition,
-            beginning,
-            name);
-      }
+      rules.checkFirstBeginning(partition, batch.next(partition), beginning);
     }
   }
 
   /** Marks the partitions that were read to their ends, and has that stored after each period. */
-  private void noteIdlePartitions(Map<Integer, Long> ends, Duration period) {
+  private void noteIdlePartitions(Map<Integer, Long> ends) {
     long now = System.currentTimeMillis();
-    TopicEnds log = broker.endsOf(topic);
-    for (int partition : batch.starts().keySet()) {
-      long next = batch.next(partition);
-      long end = ends.getOrDefault(partition, 0L);
-      if (next == end || (next < end && !log.mayHaveRecords(partition, next, end))) {
-        checkTombstones(partition, end);
-        batch.markRead(partition, now);
-      }
+    for (int partition : rules.idle(batch.starts().keySet(), ends, batch::next)) {
+      checkTombstones(partition, ends.getOrDefault(partition, 0L));
+      batch.markRead(partition, now);
     }
-    if (now - storedMillis > max(INTERVAL, period).toMillis()) {
+    if (now - storedMillis
+        > Math.max(STORE_INTERVAL_MIN.toMillis(), compaction.idlePeriod().toMillis())) {
       batch.force();
       storedMillis = now;
     }
   }
 
-  private String createdAgain() {
-    return "The offsets of the table %s belong to an earlier topic %s: it was created again"
-        .formatted(name, topic);
+  private String ofTable(String loss) {
+    return "The table " + name + " may lack records: " + loss;
   }
 
   private void reportLoss(String loss) {
     if (isLossFatal) {
-      throw new ConnectException(loss + REMEDY);
+      throw new ConnectException(ofTable(loss) + REMEDY);
     }
-    LOG.warn(loss);
-  }
-
-  private static Duration min(Duration a, Duration b) {
-    return a.compareTo(b) < 0 ? a : b;
-  }
-
-  private static Duration max(Duration a, Duration b) {
-    return a.compareTo(b) > 0 ? a : b;
+    LOG.warn(ofTable(loss));
   }
 }

@@ -3,15 +3,9 @@ package io.defradb.connect.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.defradb.connect.consumer.Broker;
 import io.defradb.connect.consumer.TopicLog;
 import io.defradb.connect.iceberg.event.ChangeEvents;
-import io.defradb.connect.iceberg.metrics.IcebergMetrics;
-import io.defradb.connect.iceberg.settings.IcebergSettings;
 import io.defradb.connect.iceberg.table.Batch;
-import io.defradb.connect.iceberg.table.CurrentStateTable;
-import io.defradb.connect.iceberg.table.KeyCache;
-import io.defradb.connect.iceberg.table.TableCounters;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -19,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
@@ -292,7 +285,7 @@ class LostRecordsTest extends LakeFixture {
       batch.markRead(partition, System.currentTimeMillis() - 2 * TOMBSTONE_TIME.toMillis());
     }
     batch.add(ChangeEvents.parse(topic.put("b", "Bob", 1)));
-    table().write(batch, () -> true);
+    lake.writerOf(topic.name).write(batch, () -> true);
   }
 
   /** Writes the rest of the topic as a new task does. */
@@ -303,18 +296,7 @@ class LostRecordsTest extends LakeFixture {
   }
 
   private TopicSink open(Integer... partitions) {
-    var metrics = new IcebergMetrics();
-    var sink =
-        new TopicSink(
-            topic.name,
-            table(),
-            new IcebergSettings(lake.settings),
-            new TestBroker(),
-            new DeadLetters(null, metrics),
-            metrics,
-            Runnable::run);
-    sink.open(List.of(partitions).stream().map(it -> new TopicPartition(topic.name, it)).toList());
-    return sink;
+    return lake.open(topic.name, new TestBroker(), partitions);
   }
 
   private void deliver(TopicSink sink) {
@@ -334,25 +316,7 @@ class LostRecordsTest extends LakeFixture {
         .toList();
   }
 
-  private CurrentStateTable table() {
-    return new CurrentStateTable(
-        () -> lake.catalog,
-        TestLake.USERS,
-        topic.name,
-        new IcebergSettings(lake.settings).optionsOf(TestLake.USERS),
-        new KeyCache(0),
-        new TableCounters());
-  }
-
-  private final class TestBroker extends Broker implements TopicLog {
-    TestBroker() {
-      super(Map.of("bootstrap.servers", "127.0.0.1:none"));
-    }
-
-    @Override
-    public String topicId(String name) {
-      return id();
-    }
+  private final class TestBroker implements TopicLog {
 
     @Override
     public String id() {
@@ -360,18 +324,8 @@ class LostRecordsTest extends LakeFixture {
     }
 
     @Override
-    public OptionalLong tombstoneMillis(String name) {
-      return tombstoneMillis();
-    }
-
-    @Override
     public OptionalLong tombstoneMillis() {
       return OptionalLong.of(TOMBSTONE_TIME.toMillis());
-    }
-
-    @Override
-    public TopicLog endsOf(String name) {
-      return this;
     }
 
     @Override

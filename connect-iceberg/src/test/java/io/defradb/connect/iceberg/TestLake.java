@@ -1,6 +1,12 @@
 package io.defradb.connect.iceberg;
 
+import io.defradb.connect.consumer.Broker;
+import io.defradb.connect.consumer.TopicLog;
+import io.defradb.connect.iceberg.metrics.IcebergMetrics;
 import io.defradb.connect.iceberg.settings.IcebergSettings;
+import io.defradb.connect.iceberg.table.CurrentStateTable;
+import io.defradb.connect.iceberg.table.KeyCache;
+import io.defradb.connect.iceberg.table.TableCounters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.generic.GenericDatumReader;
@@ -24,6 +31,7 @@ import org.apache.iceberg.data.Record;
 import org.apache.iceberg.data.parquet.GenericParquetReaders;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.parquet.Parquet;
+import org.apache.kafka.common.TopicPartition;
 
 /** A JDBC catalog with a local warehouse, the tasks that write to it, and Iceberg's own reader. */
 final class TestLake implements AutoCloseable {
@@ -134,5 +142,43 @@ final class TestLake implements AutoCloseable {
     LossyDriver.losesResponse = () -> false;
     tasks.forEach(task -> task.task.stop());
     connection.close();
+  }
+
+  /** Opens partitions of the users' topic, whose broker responds as {@code log} does. */
+  TopicSink open(String topic, TopicLog log, Integer... partitions) {
+    var broker =
+        new Broker(Map.of("bootstrap.servers", "127.0.0.1:none")) {
+          @Override
+          public String topicId(String name) {
+            return log.id();
+          }
+
+          @Override
+          public TopicLog endsOf(String name) {
+            return log;
+          }
+        };
+    var metrics = new IcebergMetrics();
+    var sink =
+        new TopicSink(
+            topic,
+            writerOf(topic),
+            new IcebergSettings(settings),
+            broker,
+            new DeadLetters(null, metrics),
+            metrics,
+            Runnable::run);
+    sink.open(Stream.of(partitions).map(it -> new TopicPartition(topic, it)).toList());
+    return sink;
+  }
+
+  CurrentStateTable writerOf(String topic) {
+    return new CurrentStateTable(
+        () -> catalog,
+        USERS,
+        topic,
+        new IcebergSettings(settings).optionsOf(USERS),
+        new KeyCache(0),
+        new TableCounters());
   }
 }

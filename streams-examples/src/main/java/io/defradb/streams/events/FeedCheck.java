@@ -1,21 +1,18 @@
 package io.defradb.streams.events;
 
+import io.defradb.connect.consumer.FormerFeeds;
 import io.defradb.streams.events.TableRows.Row;
 import io.defradb.streams.guard.Safeguards;
 import io.defradb.streams.guard.StoredValues;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Stops the application when its topic continues with another feed, until the operator has decided
- * about the former rows. The new node may never have had these documents, so rows are removed only
- * for a feed that the operator has named.
- */
+/** Applies the rule for {@link FormerFeeds} to the state of a table. */
 final class FeedCheck {
   private static final Logger LOG = LoggerFactory.getLogger(FeedCheck.class);
   private static final String KEY = "feed";
 
-  private final Safeguards.Rows decisions;
+  private final FormerFeeds decisions;
   private final StoredValues values;
   private final TableRows rows;
   private State state;
@@ -32,7 +29,7 @@ final class FeedCheck {
   record State(String feed, long since, long leftAt, boolean replaced) {}
 
   FeedCheck(Safeguards.Rows decisions, StoredValues values, TableRows rows) {
-    this.decisions = decisions;
+    this.decisions = new FormerFeeds(decisions.keepsFormerFeeds(), decisions.replacingFeeds());
     this.values = values;
     this.rows = rows;
     this.state = values.get(KEY, State.class, new State("", 0, 0, false));
@@ -45,7 +42,7 @@ final class FeedCheck {
       return;
     }
     var next = new State(feed, millis, 0, false);
-    if (!decisions.keepsFormerFeeds() && !decisions.replacingFeeds().contains(feed)) {
+    if (!decisions.isDecided(feed)) {
       if (!state.feed().isEmpty()) {
         throw new IllegalStateException(question(feed));
       }
@@ -69,10 +66,11 @@ final class FeedCheck {
       }
       return true;
     }
-    if (!isReplacing() && !decisions.keepsFormerFeeds()) {
+    FormerFeeds.Verdict verdict = decisions.judge(state.feed(), true, event.isDelete());
+    if (verdict == FormerFeeds.Verdict.UNDECIDED) {
       throw new IllegalStateException(question(state.feed()));
     }
-    return !isReplacing();
+    return verdict == FormerFeeds.Verdict.APPLIED;
   }
 
   /** Removes one page of the rows that the current feed replaces, if there are any. */
@@ -103,11 +101,9 @@ final class FeedCheck {
   }
 
   static String question(String feed) {
-    return ("The topic continues with the feed %s after events of another feed: the node was"
-            + " replaced, purged, restored or copied back, or has crashed with its machine. No row was removed."
-            + " To keep the former rows, add --keep-former-feeds. To remove them, only if the node"
-            + " has every document that the table should have, add --replacing-feeds %1$s. Sources"
-            + " of several nodes need defradb.groups")
-        .formatted(feed);
+    return "The topic continues with the feed "
+        + feed
+        + " after events of another feed: "
+        + FormerFeeds.question("add --keep-former-feeds", "add --replacing-feeds " + feed);
   }
 }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LossProcessor extends ContextualFixedKeyProcessor<JsonNode, JsonNode, JsonNode> {
   private static final Logger LOG = LoggerFactory.getLogger(LossProcessor.class);
-  private static final String STORE = "topic-progress";
+  static final String STORE = "topic-progress";
   private static final String KEY = "progress";
   private static final Progress NONE = new Progress(null, Map.of(), Map.of());
 
@@ -41,7 +41,7 @@ public final class LossProcessor extends ContextualFixedKeyProcessor<JsonNode, J
   private @Nullable StoredValues values;
   private Progress stored = NONE;
 
-  private LossProcessor(String topic) {
+  LossProcessor(String topic) {
     this.topic = topic;
   }
 

@@ -1,5 +1,7 @@
 package io.defradb.connect.iceberg.table;
 
+import io.defradb.connect.consumer.FormerFeeds;
+import io.defradb.connect.consumer.FormerFeeds.Verdict;
 import io.defradb.connect.iceberg.event.Change;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -7,9 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides what happens to the rows of a table when its topic continues with another feed. A new
- * feed may belong to a node that never had these documents, and the table may be their only copy.
- * So rows are removed only for a feed that the operator has named.
+ * Applies the rule for {@link FormerFeeds} to the position of a table.
  *
  * @param keepsRows whether the rows of other feeds stay; otherwise the writer stops
  * @param replacingFeeds the IDs of the feeds that remove the rows of the feed before them
@@ -19,13 +19,8 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
     replacingFeeds = Set.copyOf(replacingFeeds);
   }
 
-  /** The outcome of a change under this rule. */
-  enum Verdict {
-    APPLIED,
-    /** The change was made before the current feed began, which has replaced its feed. */
-    REPLACED,
-    /** The operator must say whether the documents of its feed stay. */
-    UNDECIDED
+  private FormerFeeds decisions() {
+    return new FormerFeeds(keepsRows, replacingFeeds);
   }
 
   /**
@@ -59,7 +54,7 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
 
   /** Returns whether the operator has decided about the rows of other feeds than the current. */
   boolean isDecided(Position position) {
-    return keepsRows || replacingFeeds.contains(position.feed());
+    return decisions().isDecided(position.feed());
   }
 
   Verdict judge(Position position, Change.Write change) {
@@ -67,25 +62,18 @@ public record FeedRule(boolean keepsRows, Set<String> replacingFeeds) {
       return Verdict.APPLIED;
     }
     boolean isEarlier = change.millis() < position.feedSince();
-    if (isEarlier
-        && (position.pastFeeds().contains(change.feed())
-            || replacingFeeds.contains(position.feed()))) {
-      return Verdict.REPLACED;
-    }
-    if (keepsRows) {
-      return Verdict.APPLIED;
-    }
-    return isEarlier && change.document() == null ? Verdict.REPLACED : Verdict.UNDECIDED;
+    return isEarlier && position.pastFeeds().contains(change.feed())
+        ? Verdict.REPLACED
+        : decisions().judge(position.feed(), isEarlier, change.document() == null);
   }
 
   /** Returns the failure that asks the operator to decide on the rows of a former feed. */
   static UnusableTableException undecided(TableVersion version, String former, String next) {
     return version.unusable(
-        ("has documents of the feed %s, but its topic continues with the feed %s: the node was"
-                + " replaced, purged, restored or copied back, or has crashed with its machine. No row was"
-                + " removed. To keep the rows, set iceberg.tables.keep-former-feeds=true. To remove"
-                + " them, only if the node has every document that the table should have, add %2$s to"
-                + " iceberg.tables.replacing-feeds. Sources of several nodes need defradb.groups")
-            .formatted(former, next));
+        "has documents of the feed %s, but its topic continues with the feed %s: "
+                .formatted(former, next)
+            + FormerFeeds.question(
+                "set iceberg.tables.keep-former-feeds=true",
+                "add " + next + " to iceberg.tables.replacing-feeds"));
   }
 }

@@ -1,6 +1,7 @@
 package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.consumer.ErasedReturn;
+import io.defradb.connect.consumer.FormerFeeds;
 import io.defradb.connect.consumer.SnapshotCoverage;
 import io.defradb.connect.iceberg.column.Columns;
 import io.defradb.connect.iceberg.event.Change;
@@ -201,10 +202,10 @@ final class Upsert {
     }
     List<Change.Write> accepted = new ArrayList<>();
     for (Change.Write write : writes) {
-      FeedRule.Verdict verdict = feedRule.judge(after, write);
-      if (verdict == FeedRule.Verdict.APPLIED) {
+      FormerFeeds.Verdict verdict = feedRule.judge(after, write);
+      if (verdict == FormerFeeds.Verdict.APPLIED) {
         accepted.add(write);
-      } else if (verdict == FeedRule.Verdict.UNDECIDED) {
+      } else if (verdict == FormerFeeds.Verdict.UNDECIDED) {
         throw write.millis() < after.feedSince()
             ? FeedRule.undecided(version, write.feed(), after.feed())
             : FeedRule.undecided(version, after.feed(), write.feed());

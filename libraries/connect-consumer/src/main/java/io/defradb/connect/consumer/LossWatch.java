@@ -1,6 +1,5 @@
 package io.defradb.connect.consumer;
 
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashMap;
@@ -15,9 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out whether a topic has lost records that an example has not read: by retention, by the
- * expiry of tombstones, or because it was truncated or created again. Its methods then throw an
- * {@link IllegalStateException} that names the remedy. They wait for the broker. For one thread.
+ * Applies the {@link LossRules} for a program that owns its consumer. At a loss, its methods throw
+ * an {@link IllegalStateException} that names the remedy. They wait for the broker. For one thread.
  */
 public final class LossWatch {
   /** The way past records that are lost or cannot be read. */
@@ -27,11 +25,10 @@ public final class LossWatch {
           + " snapshot brings the missing changes, deletes and erasures";
 
   private static final Logger LOG = LoggerFactory.getLogger(LossWatch.class);
-  private static final Duration INTERVAL = Duration.ofMinutes(1);
-  private static final Duration INTERVAL_MIN = Duration.ofSeconds(1);
 
   private final String topic;
   private final TopicLog log;
+  private final LossRules rules;
   private final Compaction compaction;
   private final boolean acceptsLoss;
   private final InstantSource clock;
@@ -71,7 +68,8 @@ public final class LossWatch {
   public LossWatch(String topic, TopicLog log, boolean acceptsLoss, InstantSource clock) {
     this.topic = topic;
     this.log = log;
-    this.compaction = new Compaction(topic, log, LOG::warn);
+    this.rules = new LossRules(topic, log, LOG::warn, this::report);
+    this.compaction = rules.compaction();
     this.acceptsLoss = acceptsLoss;
     this.clock = clock;
   }
@@ -88,30 +86,22 @@ public final class LossWatch {
    */
   public boolean resume(Progress stored, Map<Integer, Long> datedOffsets) {
     topicId = Broker.retried(log::id);
-    Map<Integer, Long> ends =
+    LossRules.Continuation next =
         Broker.retried(
             () -> {
               compaction.refresh();
-              return log.ends();
+              return rules.resume(topicId, stored, datedOffsets);
             });
-    if ((stored.topicId() != null && !stored.topicId().equals(topicId))
-        || stored.offsets().entrySet().stream()
-            .anyMatch(next -> next.getValue() > ends.getOrDefault(next.getKey(), 0L))) {
-      report(createdAgain());
-      trimmed.addAll(ends.keySet());
+    if (next.isNewTopic()) {
+      trimmed.addAll(Broker.retried(log::ends).keySet());
       return false;
     }
     isKnown = stored.topicId() != null;
     offsets.putAll(stored.offsets());
     readMillis.putAll(stored.readMillis());
-    Map<Integer, Long> truncations =
-        Broker.retried(() -> log.findTruncations(datedOffsets, readMillis));
-    if (!truncations.isEmpty()) {
-      report(TopicLog.describeTruncations(topic, truncations));
-      offsets.putAll(truncations);
-      trimmed.addAll(truncations.keySet());
-    }
-    return truncations.isEmpty();
+    offsets.putAll(next.truncations());
+    trimmed.addAll(next.truncations().keySet());
+    return next.truncations().isEmpty();
   }
 
   /** Begins partitions, and returns the offset at which to read each of them. */
@@ -127,13 +117,7 @@ public final class LossWatch {
       long beginning = beginnings.getOrDefault(partition, 0L);
       if (isKnown || offsets.containsKey(partition)) {
         checkBeginning(partition, next(partition), beginning);
-      } else if (beginning > 0) {
-        LOG.warn(
-            "{}-{} has deleted its records before offset {}, so the result lacks their documents"
-                + " until the source sends a new snapshot",
-            topic,
-            partition,
-            beginning);
+      } else if (rules.checkFirstBeginning(partition, 0, beginning)) {
         trimmed.add(partition);
       }
       starts.put(partition, offsets.merge(partition, beginning, Math::max));
@@ -161,7 +145,7 @@ public final class LossWatch {
     // Once the record is committed, a restart no longer sees the gap. A compacted topic has too
     // many gaps to ask about each at once.
     if (isJump && now >= jumpsDueMillis) {
-      jumpsDueMillis = now + INTERVAL_MIN.toMillis();
+      jumpsDueMillis = now + LossRules.INTERVAL_MIN.toMillis();
       check(now, false);
     }
     return trimmed.remove(partition);
@@ -201,7 +185,7 @@ public final class LossWatch {
    */
   public void checkTopicId() {
     if (!log.id().equals(topicId)) {
-      throw new IllegalStateException(createdAgain() + ". " + REMEDY);
+      throw new IllegalStateException(rules.createdAgain() + ". " + REMEDY);
     }
   }
 
@@ -214,20 +198,17 @@ public final class LossWatch {
         checkBeginning(partition, gaps.getOrDefault(partition, next(partition)), beginning);
         offsets.merge(partition, beginning, Math::max);
       }
-      gapsDueMillis = now + INTERVAL_MIN.toMillis();
+      gapsDueMillis = now + LossRules.INTERVAL_MIN.toMillis();
       if (isDue) {
         compaction.refresh();
         noteIdlePartitions(now);
-        dueMillis =
-            Math.max(
-                gapsDueMillis,
-                now + Math.min(INTERVAL.toMillis(), compaction.idlePeriod().toMillis()));
+        dueMillis = now + rules.interval().toMillis();
       }
       gaps.clear();
     } catch (KafkaException e) {
       LOG.warn(
           "Asking the broker about the topic {} failed and is retried: {}", topic, e.toString());
-      dueMillis = now + INTERVAL.toMillis();
+      dueMillis = now + LossRules.INTERVAL.toMillis();
       gapsDueMillis = dueMillis;
       jumpsDueMillis = dueMillis;
     }
@@ -253,30 +234,18 @@ public final class LossWatch {
   /** Marks the partitions that were read to their ends, so that a later gap raises no alarm. */
   private void noteIdlePartitions(long now) {
     Map<Integer, Long> ends = log.ends();
-    for (int partition : List.copyOf(offsets.keySet())) {
-      long end = ends.getOrDefault(partition, 0L);
-      if (end >= next(partition) && log.isRead(Map.of(partition, end), this::next)) {
-        advance(partition, end);
-        if (now - readMillis.getOrDefault(partition, 0L) > compaction.idlePeriod().toMillis()) {
-          readMillis.put(partition, now);
-        }
+    for (int partition : rules.idle(offsets.keySet(), ends, this::next)) {
+      advance(partition, ends.getOrDefault(partition, 0L));
+      if (now - readMillis.getOrDefault(partition, 0L) > compaction.idlePeriod().toMillis()) {
+        readMillis.put(partition, now);
       }
     }
   }
 
   private void checkBeginning(int partition, long next, long beginning) {
-    if (beginning > next) {
-      report(
-          "%s-%d was read up to offset %d, but the topic has deleted the records before %d"
-              .formatted(topic, partition, next, beginning));
+    if (rules.checkBeginning(partition, next, beginning)) {
       trimmed.add(partition);
     }
-  }
-
-  private String createdAgain() {
-    return "The topic "
-        + topic
-        + " was created again or truncated, and may have lost unread records";
   }
 
   private void report(String loss) {
