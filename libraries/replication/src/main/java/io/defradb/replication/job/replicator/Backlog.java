@@ -238,16 +238,20 @@ public final class Backlog {
   private Map<DocId, String> pending(long lastSeq, int max) {
     Map<DocId, String> found = new LinkedHashMap<>();
     Set<DocId> unaccepted = unconfirmed.unacceptedDocuments();
-    BiPredicate<String, DocId> add =
+    BiConsumer<String, DocId> put =
         (id, docId) -> {
           if (found.size() < max && !unaccepted.contains(docId)) {
             found.putIfAbsent(docId, id);
           }
+        };
+    BiPredicate<String, DocId> add =
+        (id, docId) -> {
+          put.accept(id, docId);
           return found.size() < max;
         };
     state.backfill().forEach((id, last) -> addExisting(id, last, add));
     if (unconfirmed.failed().allMatch(it -> add.test(it.collection().collectionId(), it.docId()))) {
-      addChanged(lastSeq, add::test, () -> found.size() >= max);
+      addChanged(lastSeq, put, () -> found.size() >= max);
     }
     return found;
   }
