@@ -186,6 +186,66 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- The plugin's copies of these libraries get their loggers from LibraryLoggers. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <createDependencyReducedPom>false</createDependencyReducedPom>
+          <filters>
+            <filter>
+              <artifact>io.defradb:*</artifact>
+              <excludes>
+                <exclude>**</exclude>
+              </excludes>
+            </filter>
+          </filters>
+          <relocations>
+            <relocation>
+              <pattern>org.slf4j.LoggerFactory</pattern>
+              <shadedPattern>io.defradb.connect.iceberg.LibraryLoggers</shadedPattern>
+            </relocation>
+          </relocations>
+        </configuration>
+        <executions>
+          <execution>
+            <id>iceberg-api</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <artifactSet>
+                <includes>org.apache.iceberg:iceberg-api</includes>
+              </artifactSet>
+              <outputFile>${project.build.directory}/quiet/iceberg-api-${iceberg.version}.jar</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>iceberg-core</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <artifactSet>
+                <includes>org.apache.iceberg:iceberg-core</includes>
+              </artifactSet>
+              <outputFile>${project.build.directory}/quiet/iceberg-core-${iceberg.version}.jar</outputFile>
+            </configuration>
+          </execution>
+          <execution>
+            <id>hadoop-client-api</id>
+            <goals>
+              <goal>shade</goal>
+            </goals>
+            <configuration>
+              <artifactSet>
+                <includes>org.apache.hadoop:hadoop-client-api</includes>
+              </artifactSet>
+              <outputFile>${project.build.directory}/quiet/hadoop-client-api-${hadoop.version}.jar</outputFile>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- As a user installs it: a folder for plugin.path, and the same as a zip. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>

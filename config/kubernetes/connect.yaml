@@ -13,16 +13,6 @@ spec:
   statusStorageTopic: defradb-connect-status
   config:
     exactly.once.source.support: enabled
-  logging:
-    type: inline
-    loggers:
-      rootLogger.level: INFO
-      logger.iceberg.name: org.apache.iceberg
-      logger.iceberg.level: WARN
-      logger.hadoop.name: org.apache.hadoop
-      logger.hadoop.level: WARN
-      logger.parquet.name: org.apache.parquet
-      logger.parquet.level: WARN
   template:
     pod:
       tmpDirSizeLimit: 2Gi # the Iceberg connector writes each upload there first

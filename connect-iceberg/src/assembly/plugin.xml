@@ -11,6 +11,9 @@
       <scope>runtime</scope>
       <excludes>
         <exclude>org.slf4j:slf4j-api</exclude>
+        <exclude>org.apache.iceberg:iceberg-api</exclude>
+        <exclude>org.apache.iceberg:iceberg-core</exclude>
+        <exclude>org.apache.hadoop:hadoop-client-api</exclude>
       </excludes>
     </dependencySet>
   </dependencySets>
@@ -18,6 +21,14 @@
     <fileSet>
       <directory>${project.build.directory}/manual</directory>
       <outputDirectory>.</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/quiet</directory>
+      <outputDirectory>lib</outputDirectory>
+      <includes>
+        <include>iceberg-*-${iceberg.version}.jar</include>
+        <include>hadoop-*-${hadoop.version}.jar</include>
+      </includes>
     </fileSet>
   </fileSets>
   <files>
