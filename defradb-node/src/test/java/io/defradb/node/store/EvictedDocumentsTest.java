@@ -49,11 +49,32 @@ class EvictedDocumentsTest {
   }
 
   @Test
-  void givenAnEvictedKey_whenIngested_thenOnlyItsRecordsAreRejectedUntilItIsSynced()
+  void givenAnEvictedKeyAndAConnectedKeeper_whenWritten_thenTheKeeperGetsTheNewState()
       throws Exception {
-    String docId = ingest("upsert", "n", "first").get("docID").asText();
+    ingest("upsert", "n", "first");
     ingest("upsert", "n", "second");
+    ingest("upsert", "s", "first");
     evictAll("Site");
+
+    assertThat(ingest("upsert", "n", "third").get("status").asText()).isEqualTo("updated");
+    assertThatThrownBy(() -> ingest("truncate", "")).hasMessageContaining("has evicted");
+    assertThat(
+            names(
+                edge, "mutation{update_Site(filter:{code:{_eq:'s'}},input:{name:'other'}){name}}"))
+        .containsExactly("other");
+
+    await()
+        .atMost(PATIENCE)
+        .untilAsserted(() -> assertThat(names(hub, "{Site{name}}")).containsOnly("third", "other"));
+    assertThat(ingest("truncate", "").get("status").asText()).isEqualTo("truncated");
+    await().atMost(PATIENCE).until(() -> names(hub, "{Site{name}}").isEmpty());
+  }
+
+  @Test
+  void givenAnEvictedKeyAndNoKeeper_whenIngested_thenOnlyItsRecordsAreRejected() throws Exception {
+    String docId = ingest("upsert", "n", "first").get("docID").asText();
+    evictAll("Site");
+    stopHub();
 
     for (String operation : List.of("upsert", "create", "update", "delete")) {
       assertThatThrownBy(() -> ingest(operation, "n", "lost"))
@@ -61,17 +82,7 @@ class EvictedDocumentsTest {
           .hasMessageContainingAll("was evicted", docId, "p2p document sync");
     }
     assertThat(ingest("upsert", "s", "other").get("status").asText()).isEqualTo("created");
-    assertThatThrownBy(() -> ingest("truncate", "")).hasMessageContaining("has evicted");
     assertThat(names(edge, "{Site{name}}")).containsExactly("other");
-    sync("Site", docId);
-    assertThat(ingest("upsert", "n", "third").get("status").asText()).isEqualTo("updated");
-
-    await()
-        .atMost(PATIENCE)
-        .untilAsserted(() -> assertThat(names(hub, "{Site{name}}")).containsOnly("third", "other"));
-
-    assertThat(ingest("truncate", "").get("status").asText()).isEqualTo("truncated");
-    await().atMost(PATIENCE).until(() -> names(hub, "{Site{name}}").isEmpty());
   }
 
   @Test
@@ -110,6 +121,7 @@ class EvictedDocumentsTest {
     var sites = edge.client().collection(Site.class);
     sites.save(new Site("n", "north"));
     evictAll("Site");
+    stopHub();
 
     assertThatThrownBy(() -> edge.graphql("mutation{delete_Site(filter:{code:{_eq:'n'}}){name}}"))
         .hasMessageContaining("was evicted");
@@ -119,6 +131,17 @@ class EvictedDocumentsTest {
             it -> assertThat(it.code()).isEqualTo(ErrorCode.DOCUMENT_EVICTED));
     assertThatThrownBy(() -> sites.update("n", it -> it)).hasMessageContaining("was evicted");
     assertThat(sites.delete("s")).isFalse();
+  }
+
+  private void stopHub() {
+    hub.close();
+    await()
+        .atMost(PATIENCE)
+        .until(
+            () ->
+                edge.send("GET", "/p2p/status", "")
+                    .findValuesAsText("Connected")
+                    .equals(List.of("false")));
   }
 
   private void evictAll(String collection) throws Exception {

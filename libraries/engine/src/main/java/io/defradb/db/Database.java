@@ -80,6 +80,14 @@ public interface Database extends AutoCloseable {
    */
   default void useDeliveryProgress(@Nullable DeliveryProgress progress) {}
 
+  /** Sets {@link #evictedWrites}; {@code null} = no keeper is reachable. */
+  default void useEvictedWrites(@Nullable EvictedWrites source) {}
+
+  /** Returns the way to write documents that this node has evicted. */
+  default EvictedWrites evictedWrites() {
+    return (eviction, patience) -> false;
+  }
+
   /** Sets the source of {@link #groupRouting}. */
   default void useGroupRouting(Supplier<Optional<GroupRouting>> source) {}
 

@@ -31,6 +31,8 @@ public record RetryingTransactions(Database database, int retriesMax, ConflictQu
             return result;
           }
         };
-    return isReadOnly ? new ConflictRetry(retriesMax).run(attempt) : queue.run(retriesMax, attempt);
+    return isReadOnly
+        ? new ConflictRetry(retriesMax).run(attempt)
+        : database.evictedWrites().run(() -> queue.run(retriesMax, attempt));
   }
 }

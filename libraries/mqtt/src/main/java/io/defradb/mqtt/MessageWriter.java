@@ -3,8 +3,10 @@ package io.defradb.mqtt;
 import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.EvictedWrites;
 import io.defradb.db.ingest.IngestTransaction;
 import io.defradb.db.log.ByteSink;
+import io.defradb.error.ErrorCode;
 import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.fleet.mqtt.MqttIntake.Count;
 import io.defradb.fleet.mqtt.MqttIntake.Rejection;
@@ -84,7 +86,10 @@ final class MessageWriter {
       }
       ingest.transaction().commit();
     } catch (WriteAttempt.MisfitException unfit) {
-      misfits.put(writes.get(done), unfit.getMessage());
+      if (unfit.code() != ErrorCode.DOCUMENT_EVICTED
+          || !database.evictedWrites().bringBack(unfit, EvictedWrites.WAIT_MAX)) {
+        misfits.put(writes.get(done), unfit.getMessage());
+      }
       return List.of();
     }
     writes.subList(0, done).clear();

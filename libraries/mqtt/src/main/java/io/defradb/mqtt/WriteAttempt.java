@@ -34,6 +34,10 @@ final class WriteAttempt {
     MisfitException(String reason) {
       super(ErrorCode.INVALID_VALUE, reason);
     }
+
+    MisfitException(IngestException cause) {
+      super(cause.code(), cause.text(), cause.context(), cause.getCause());
+    }
   }
 
   WriteAttempt(
@@ -148,7 +152,7 @@ final class WriteAttempt {
     try {
       return ingest.apply(operation).status();
     } catch (IngestException unfit) {
-      throw new MisfitException(unfit.getMessage());
+      throw new MisfitException(unfit);
     }
   }
 }

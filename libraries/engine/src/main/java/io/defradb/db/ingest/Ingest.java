@@ -48,7 +48,10 @@ public final class Ingest {
   public IngestResult apply(IngestBatch batch, Principal principal) {
     check(batch);
     requireFeed(batch.feedId());
-    IngestResult result = ConflictRetry.OWN.run(() -> applyOnce(batch, principal));
+    IngestResult result =
+        database
+            .evictedWrites()
+            .run(() -> ConflictRetry.OWN.run(() -> applyOnce(batch, principal)));
     database.sync();
     return result;
   }

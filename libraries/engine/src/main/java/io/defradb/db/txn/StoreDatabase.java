@@ -6,6 +6,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.DeliveryProgress;
+import io.defradb.db.EvictedWrites;
 import io.defradb.db.ExternalAccess;
 import io.defradb.db.GroupRouting;
 import io.defradb.db.ReadListener;
@@ -35,6 +36,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
 import java.util.Comparator;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -78,6 +80,7 @@ public final class StoreDatabase implements Database {
   private volatile DeliveryProgress deliveryProgress = DeliveryMarks::undelivered;
   private volatile Supplier<Optional<GroupRouting>> groupRouting = Optional::empty;
   private volatile @Nullable ExternalAccess externalAccess;
+  private volatile @Nullable EvictedWrites evictedWrites;
   private long lastId;
   private int open;
 
@@ -280,6 +283,16 @@ public final class StoreDatabase implements Database {
   @Override
   public Optional<GroupRouting> groupRouting() {
     return groupRouting.get();
+  }
+
+  @Override
+  public void useEvictedWrites(@Nullable EvictedWrites source) {
+    evictedWrites = source;
+  }
+
+  @Override
+  public EvictedWrites evictedWrites() {
+    return Objects.requireNonNullElse(evictedWrites, Database.super.evictedWrites());
   }
 
   DeliveryProgress deliveryProgress() {

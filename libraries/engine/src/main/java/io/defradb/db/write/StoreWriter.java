@@ -448,7 +448,9 @@ public final class StoreWriter implements DocumentWriter {
           ErrorCode.DOCUMENT_EVICTED,
           "this node lacks the document, and no longer knows whether it has evicted it: bring it back with `p2p document sync`, or change it on a keeper",
           "DocID",
-          docId);
+          docId,
+          "Collection",
+          collection.name());
     }
   }
 

@@ -21,6 +21,7 @@ import io.defradb.replication.job.antientropy.HeadReports;
 import io.defradb.replication.job.retention.DocumentReturns;
 import io.defradb.replication.job.retention.FetchFilter;
 import io.defradb.replication.job.retention.KeptHistory;
+import io.defradb.replication.job.retention.ReturnsForWrites;
 import io.defradb.replication.job.used.UsedDocuments;
 import io.defradb.replication.protocol.batch.BatchServer;
 import io.defradb.replication.protocol.docsync.DocumentSync;
@@ -106,6 +107,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             fieldKeys);
     returns =
         new DocumentReturns(host, database, context.served().retention(), this::fetchAll, workers);
+    database.useEvictedWrites(new ReturnsForWrites(returns));
     filter = new FetchFilter(returns, warnings, context.clock(), false);
     offerFilter = new FetchFilter(returns, null, context.clock(), false);
     receiver =
@@ -240,6 +242,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
 
   @Override
   public void close() {
+    returns.database().useEvictedWrites(null);
     rights.close();
     used.close();
     fieldKeys.close();
