@@ -36,7 +36,8 @@ final class FleetCheckText {
         lines.add("  and " + unlisted + " more; --limit lists them");
       }
       for (JsonNode part : comparison.path("unverified")) {
-        lines.add("  not verified: " + part.path("detail").asText());
+        boolean isExtent = part.path("cause").asText().equals("expired_markers");
+        lines.add((isExtent ? "  extent: " : "  not verified: ") + part.path("detail").asText());
       }
     }
     for (JsonNode hub : check.path("absentHubs")) {

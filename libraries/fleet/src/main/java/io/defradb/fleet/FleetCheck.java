@@ -19,7 +19,9 @@ public record FleetCheck(List<Comparison> comparisons, List<String> absentHubs) 
 
   /** The summary of one or more comparisons. The last constant that applies is reported. */
   public enum Result {
-    /** Nothing differs, apart from changes that are on their way. */
+    /**
+     * Nothing differs, apart from changes on their way and documents whose markers have expired.
+     */
     EQUAL,
     /** Nothing is known to differ, but some documents could not be compared. */
     UNVERIFIED,
@@ -79,7 +81,11 @@ public record FleetCheck(List<Comparison> comparisons, List<String> absentHubs) 
       if (report.hasDifferences()) {
         return Result.DIFFERENT;
       }
-      return report.unverified().isEmpty() ? Result.EQUAL : Result.UNVERIFIED;
+      // Expired markers are the normal state of an old member, and only limit the extent.
+      return report.unverified().stream()
+              .allMatch(it -> it.cause() == CheckReport.Unverified.Cause.EXPIRED_MARKERS)
+          ? Result.EQUAL
+          : Result.UNVERIFIED;
     }
   }
 

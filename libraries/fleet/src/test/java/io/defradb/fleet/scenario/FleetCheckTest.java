@@ -710,6 +710,7 @@ class FleetCheckTest {
     assertThat(report.unverified())
         .extracting(Unverified::cause)
         .containsExactly(Cause.EXPIRED_MARKERS);
+    assertThat(check().result()).isEqualTo(Result.EQUAL);
     assertThat(report.hasDifferences()).isFalse();
     assertThat(report.repaired()).isZero();
     assertThat(bytesOfCheck(north)).isLessThan(10_000);
