@@ -21,6 +21,7 @@ import io.defradb.db.retention.keeper.Confirmation.Verdict;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.MarkerIndex;
+import io.defradb.db.retention.policy.HubExpiry;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;
@@ -42,13 +43,16 @@ final class Approval {
   private final Selection selection;
   private final RetentionPolicy policy;
   private final List<Candidate> asked = new ArrayList<>();
+  private final List<Candidate> promised = new ArrayList<>();
+  private final HubExpiry expiry;
   private final Deliveries.@Nullable Delivered delivered;
 
   /** Decides what needs no keeper. */
   Approval(RetentionContext context, Transaction transaction, Selection selection) {
     this.context = context;
     this.selection = selection;
-    this.policy = selection.policy;
+    this.policy =
+        selection.rule == Rule.PROMISE ? withAllKeepers(selection.policy) : selection.policy;
     CollectionVersion collection = selection.collection;
     LocalState local = transaction.local();
     this.delivered =
@@ -59,7 +63,9 @@ final class Approval {
         selection.rule == Rule.DROP || selection.candidates.isEmpty()
             ? List.of()
             : context.holds(transaction, collection);
-    String awaited = new RetentionRecords(transaction, collection).awaitedKeeper();
+    var records = new RetentionRecords(transaction, collection);
+    String awaited = records.awaitedKeeper();
+    this.expiry = records.hubExpiry();
     var deferred = new DeferredFields(local);
     int shortId = transaction.catalog().shortId(collection.collectionId());
     boolean areKeysAwaited =
@@ -69,6 +75,10 @@ final class Approval {
             && !selection.candidates.isEmpty()
             && context.peers().awaitsLostCommits(transaction);
     for (Candidate candidate : selection.candidates.values()) {
+      boolean isPromised =
+          !candidate.isCut
+              && selection.rule != Rule.HANDOVER
+              && selection.promises.contains(candidate.tip.seq());
       boolean isIncomplete =
           deferred.hasAny(shortId, candidate.docId)
               || (areKeysAwaited
@@ -90,6 +100,7 @@ final class Approval {
                 false);
       } else if (!(candidate.outcome instanceof Waiting)
           && isRecovering
+          && !isPromised
           && mayBeRepeated(transaction, candidate)) {
         candidate.outcome =
             new Waiting(
@@ -97,7 +108,8 @@ final class Approval {
                 false);
       }
       if (candidate.outcome == null) {
-        asked.add(candidate);
+        candidate.isPromised = isPromised;
+        (isPromised ? promised : asked).add(candidate);
       }
     }
   }
@@ -164,6 +176,44 @@ final class Approval {
 
   /** Asks the keepers, and completes when every candidate has its outcome. */
   CompletionStage<Void> ask(boolean isPreview) {
+    var kept = new Confirmed(!policy.connector().isEmpty(), false);
+    if (promised.isEmpty()) {
+      return askKeepers(isPreview);
+    }
+    if (selection.rule == Rule.SIZE && !context.peers().hasQuorum(policy)) {
+      promised.forEach(each -> each.outcome = kept);
+      asked.forEach(each -> each.outcome = new Waiting("too few keepers are connected", true));
+      return CompletableFuture.completedFuture(null);
+    }
+    // The response for the newest document shows whether a keeper has lost data since its promise.
+    Candidate newest = promised.get(promised.size() - 1);
+    asked.add(newest);
+    return askKeepers(isPreview)
+        .thenRun(
+            () -> {
+              selection.isPromiseBroken =
+                  newest.outcome instanceof Waiting waiting && !waiting.isBlocking();
+              boolean isKept =
+                  newest.outcome instanceof Confirmed
+                      || (selection.rule == Rule.SIZE && !selection.isPromiseBroken);
+              promised.forEach(each -> each.outcome = isKept ? kept : newest.outcome);
+            });
+  }
+
+  private static RetentionPolicy withAllKeepers(RetentionPolicy policy) {
+    return new RetentionPolicy(
+        policy.evictAfter(),
+        policy.filter(),
+        policy.maxBytes(),
+        policy.keepCommits(),
+        policy.keepFor(),
+        policy.keepers(),
+        0,
+        policy.connector(),
+        policy.options());
+  }
+
+  private CompletionStage<Void> askKeepers(boolean isPreview) {
     List<Claim> claims =
         asked.stream().map(each -> new Claim(each.docId, each.tip.heads(), each.isCut)).toList();
     CompletionStage<Map<String, Confirmation>> responses =
@@ -187,11 +237,18 @@ final class Approval {
   }
 
   private Outcome decide(int index, Map<String, Confirmation> responses) {
+    if (expiry.explains(policy)) {
+      return new Confirmed(true, false);
+    }
+    Candidate candidate = asked.get(index);
+    long expiredUntil = expiry.until(context.clock().instant().getEpochSecond());
+    boolean isExpired =
+        !candidate.isCut && expiredUntil > 0 && candidate.epochSecond <= expiredUntil;
     Progress best =
-        delivered == null ? Progress.STORED : Progress.of(asked.get(index).tip.seq(), delivered);
+        delivered == null ? Progress.STORED : Progress.of(candidate.tip.seq(), delivered);
     String blockingReason = delivered == null ? "" : delivered.blockingReason();
     var unconfirmed = new Waiting("too few keepers have responded", true);
-    int confirmations = 0;
+    List<String> confirming = new ArrayList<>();
     boolean isWhole = false;
     for (Map.Entry<String, Confirmation> keeper : responses.entrySet()) {
       Confirmation response = keeper.getValue();
@@ -204,11 +261,11 @@ final class Approval {
                     + " cannot confirm them: "
                     + response.blockingReason(),
                 true);
-      } else if (verdict.progress() == Progress.MISSING) {
+      } else if (verdict.progress() == Progress.MISSING && !isExpired) {
         unconfirmed =
             new Waiting("the keeper " + keeper.getKey() + " lacks their last commits", false);
       } else {
-        confirmations++;
+        confirming.add(keeper.getKey());
         isWhole |= verdict.isWhole();
         if (!blockingReason.isEmpty()
             || (response.blockingReason().isEmpty() && verdict.progress().compareTo(best) > 0)) {
@@ -217,8 +274,11 @@ final class Approval {
         }
       }
     }
-    if (confirmations < policy.quorum()) {
+    if (confirming.size() < policy.quorum()) {
       return unconfirmed;
+    }
+    if (confirming.size() < policy.keepers().size() && !candidate.isPromised) {
+      candidate.onlyKeepers = confirming;
     }
     if (best == Progress.DELIVERED || (delivered == null && selection.rule != Rule.HANDOVER)) {
       return new Confirmed(best == Progress.DELIVERED, isWhole);

@@ -30,6 +30,15 @@ final class Candidate {
   /** Whether the only head of a document to evict is unsigned. */
   boolean isUnsigned;
 
+  /** The time of the last selected entry. */
+  long epochSecond;
+
+  /** Whether the outcome relies on the promises of the selection. */
+  boolean isPromised;
+
+  /** The keepers that have confirmed it, if others have not. */
+  List<String> onlyKeepers = List.of();
+
   /** {@code null} until it is decided. */
   @Nullable Outcome outcome;
 

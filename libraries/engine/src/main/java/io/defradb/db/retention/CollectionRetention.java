@@ -54,6 +54,7 @@ final class CollectionRetention {
    */
   private final Map<DocId, Proposal> proposals = new LruMap<>(PROPOSALS_MAX);
 
+  private final PromiseSchedule promising = new PromiseSchedule();
   private volatile long probeRound;
   private volatile boolean isKeeperForgetting;
   private String reason = "";
@@ -61,6 +62,8 @@ final class CollectionRetention {
 
   /** The last round in which the collection had room, or in which space was freed. */
   private long progressRound = -KEEPER_PROGRESS_ROUNDS;
+
+  private long freedRound = -PROGRESS_ROUNDS;
 
   private record Request(Selection selection, CompletableFuture<Void> approved) {}
 
@@ -88,6 +91,10 @@ final class CollectionRetention {
         hasBegun = true;
       }
       probe(collection, round);
+      if (promising.begins(
+          sizes.get(collection), policy.maxBytes(), context.database().lastSeq())) {
+        passes.remove(Rule.PROMISE);
+      }
       for (Rule rule : Rule.values()) {
         isMore |= step(rule, collection, sizes, round);
       }
@@ -122,7 +129,10 @@ final class CollectionRetention {
         policy.keepers().isEmpty()
             ? PROGRESS_ROUNDS
             : context.peers().hasQuorum(policy) ? KEEPER_PROGRESS_ROUNDS : 0;
-    limits.set(collectionId, cause, round < progressRound + expectedRounds);
+    limits.set(
+        collectionId,
+        cause,
+        round < Math.max(progressRound + expectedRounds, freedRound + PROGRESS_ROUNDS));
   }
 
   private boolean step(Rule rule, CollectionVersion collection, CollectionSizes sizes, long round) {
@@ -130,7 +140,10 @@ final class CollectionRetention {
     Request request = requests.get(rule);
     if (request == null) {
       long excess = rule.excess(policy, sizes.get(collection));
-      if (excess == 0 || !pass.isDue(round) || (rule == Rule.HANDOVER && !isKeeperForgetting)) {
+      if (excess == 0
+          || !pass.isDue(round)
+          || (rule == Rule.HANDOVER && !isKeeperForgetting)
+          || (rule == Rule.PROMISE && (isKeeperForgetting || !promising.isDue(round)))) {
         return false;
       }
       request = select(rule, collection, excess, pass.begin(round), pass.batch());
@@ -143,13 +156,20 @@ final class CollectionRetention {
     request.approved.join();
     Selection selection = request.selection;
     Execution done =
-        selection.candidates.isEmpty() && selection.leftovers.isEmpty()
+        selection.candidates.isEmpty()
+                && selection.leftovers.isEmpty()
+                && (rule != Rule.PROMISE || selection.examined == 0)
             ? null
             : execute(selection, sizes);
     if (done != null && done.freedBytes > 0) {
+      promising.noteFreed(CollectionSizes.withReserve(done.freedBytes));
+      freedRound = round;
       progressRound = round;
     }
     pass.end(selection, done, round);
+    if (rule == Rule.PROMISE) {
+      promising.advance(pass.position(), done != null && done.isBlocked, round);
+    }
     return pass.isDue(round);
   }
 

@@ -6,15 +6,15 @@ import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Snapshot;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tracks the sizes of the collections that have a limit. It follows the log, and corrects its
- * estimates by an occasional scan. For one thread, except {@link #invalidate}.
+ * estimates by an occasional scan. For one thread, except {@link #get} and {@link #invalidate}.
  */
 final class CollectionSizes {
   /** A size includes room for the removed entries that wait for a compaction. */
@@ -29,7 +29,7 @@ final class CollectionSizes {
   private static final long STORED_MIN = 16 << 20;
 
   private final RetentionContext context;
-  private final Map<String, Long> bytes = new HashMap<>();
+  private final Map<String, Long> bytes = new ConcurrentHashMap<>();
   private volatile boolean isValid;
   private long position;
   private long scanRound;

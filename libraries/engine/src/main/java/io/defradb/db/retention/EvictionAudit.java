@@ -12,13 +12,16 @@ import io.defradb.db.retention.keeper.ConfirmationRequest;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.marker.Eviction.Custody;
+import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.logging.Loggers;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Cursor;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +55,13 @@ public final class EvictionAudit {
   private final long voidCount;
   private final long readableSince;
   private final long movedAt;
+  private final long expiredSeq;
+
+  /** The witnesses of the failed keepers, as far as no marker names them. */
+  private final List<Claim> witnesses;
+
+  private boolean isWitnessLost;
+  private boolean isWitnessOpen;
   private final List<DocId> samples = new ArrayList<>();
   private @Nullable DocId next = FIRST;
   private long markers;
@@ -62,8 +72,14 @@ public final class EvictionAudit {
   private @Nullable DocId oldest;
 
   private long oldestSeq = Long.MAX_VALUE;
+  private boolean isOldestLost;
 
-  private EvictionAudit(Database database, CollectionVersion collection, RetentionRecords records) {
+  private EvictionAudit(
+      Database database,
+      Transaction transaction,
+      CollectionVersion collection,
+      RetentionRecords records,
+      Instant now) {
     this.database = database;
     this.collection = collection;
     this.keepers = records.keepers();
@@ -71,16 +87,28 @@ public final class EvictionAudit {
     this.voidCount = records.voidCount();
     this.readableSince = records.get(Figure.READABLE_SINCE);
     this.movedAt = records.get(Figure.MOVED_AT);
+    this.expiredSeq = records.hubExpiry().untilSeq(now.getEpochSecond());
+    this.witnesses =
+        records.witnessesOfFailed().stream()
+            .filter(it -> it.seq() > expiredSeq)
+            .filter(
+                it -> {
+                  DocumentMarkers known =
+                      transaction.markers().of(collection.collectionId(), it.docId());
+                  return known.eviction() == null && !ForgottenCommits.of(known).isErased();
+                })
+            .map(it -> new Claim(it.docId(), it.heads(), false))
+            .toList();
   }
 
   /** Begins the audits that are due. */
-  public static List<EvictionAudit> due(Database database) {
+  public static List<EvictionAudit> due(Database database, Instant now) {
     List<EvictionAudit> audits = new ArrayList<>();
     try (Transaction transaction = database.begin(true)) {
       for (CollectionVersion collection : transaction.catalog().active()) {
         var records = new RetentionRecords(transaction, collection);
         if (records.voidCount() > 0 || records.get(Figure.MISSING_DOCUMENTS) > 0) {
-          audits.add(new EvictionAudit(database, collection, records));
+          audits.add(new EvictionAudit(database, transaction, collection, records, now));
         }
       }
     }
@@ -157,7 +185,7 @@ public final class EvictionAudit {
 
   /** Returns the next states to confirm, possibly none. Kafka's documents need no keeper. */
   public List<Claim> next() {
-    List<Claim> claims = new ArrayList<>();
+    List<Claim> claims = new ArrayList<>(FIRST.equals(next) ? witnesses : List.of());
     try (Transaction transaction = database.begin(true);
         Cursor stored =
             transaction.markers().evictions(collectionId(), Objects.requireNonNull(next), null)) {
@@ -182,10 +210,12 @@ public final class EvictionAudit {
     if (marker.seq() < oldestSeq) {
       oldest = docId;
       oldestSeq = marker.seq();
+      isOldestLost = marker.isLost();
     }
     boolean isHidden = marker.mayBeHidden(readableSince);
     if (!marker.isDelivered()
-        && ((voidCount > 0 && !isHidden) || marker.custody() != Custody.KEPT)) {
+        && ((voidCount > 0 && !isHidden && marker.seq() > expiredSeq)
+            || marker.custody() != Custody.KEPT)) {
       claims.add(new Claim(docId, marker.heads(), false));
     }
   }
@@ -206,6 +236,17 @@ public final class EvictionAudit {
                 return stored;
               }
             });
+    if (!Collections.disjoint(witnesses, lacking)) {
+      isWitnessLost = isFinal;
+      isWitnessOpen = !isFinal;
+      missing += isFinal ? 0 : 1;
+    }
+    for (Claim claim : claims) {
+      if (claim.docId().equals(oldest)) { // Its marker may have expired meanwhile.
+        Custody unmarked = isFinal && lacking.contains(claim) ? Custody.LOST : Custody.KEPT;
+        isOldestLost = result.getOrDefault(oldest, unmarked) == Custody.LOST;
+      }
+    }
     result.forEach(
         (docId, custody) -> {
           missing += custody == Custody.KEPT || custody == Custody.LEFT ? 0 : 1;
@@ -272,6 +313,9 @@ public final class EvictionAudit {
           var records = new RetentionRecords(transaction, collection);
           if (records.voidCount() == voidCount) {
             records.endVoid();
+            if (!isWitnessOpen) {
+              records.clearFailedKeepers();
+            }
           }
           records.set(Figure.MISSING_DOCUMENTS, missing);
           new AccountStore(transaction)
@@ -283,16 +327,14 @@ public final class EvictionAudit {
 
   /**
    * Reports the documents whose markers have expired, if they may be lost. Keepers lose their
-   * newest data, so these documents are safe if the oldest marker's document is. That does not hold
-   * if different keepers have confirmed them, and no later pass can then prove them safe.
+   * newest data, so these documents are safe if the oldest marker's document is. If different
+   * keepers have confirmed them, the witness of each failed keeper must be safe too.
    */
   private void judgeExpired(Transaction transaction, RetentionRecords records) {
-    Eviction first =
-        oldest == null ? null : transaction.markers().of(collectionId(), oldest).eviction();
-    if (first == null && voidCount == 0) {
+    if (oldest == null && voidCount == 0) {
       return;
     }
-    boolean isDoubtful = records.takeLossOfAllCopies() || first == null || first.isLost();
+    boolean isDoubtful = isWitnessLost || oldest == null || isOldestLost;
     var account = new AccountStore(transaction);
     if (isDoubtful && records.get(Figure.UNMARKED_UNTIL) > 0) {
       long expired = Math.max(0, records.get(Figure.EVICTED_DOCUMENTS) - markers);

@@ -9,16 +9,21 @@ import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.marker.MarkerIndex;
+import io.defradb.db.retention.policy.HubExpiry;
+import io.defradb.db.retention.policy.Promises;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.Witness;
 import io.defradb.db.retention.removal.HistoryRemoval;
 import io.defradb.db.retention.removal.Removal;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * Removes the approved candidates of a selection in one transaction, unless they have changed
@@ -42,6 +47,9 @@ final class Execution {
   private final CollectionVersion collection;
   private final boolean isUnconfirmed;
   private final long epochSecond;
+  private final RetentionRecords records;
+  private final HubExpiry expiry;
+  private final Map<String, Witness> witnesses = new TreeMap<>();
   private int expiringMarkers;
   private int lastingMarkers;
   private int fingerprints;
@@ -52,31 +60,46 @@ final class Execution {
     this.removal = removal;
     this.selection = selection;
     this.collection = selection.collection;
-    this.isUnconfirmed = selection.rule == Rule.DROP || !selection.policy.isConfirmed();
+    this.records = new RetentionRecords(removal.transaction(), collection);
+    this.expiry = records.hubExpiry();
+    this.isUnconfirmed =
+        selection.rule == Rule.DROP
+            || !(selection.policy.isConfirmed() || expiry.explains(selection.policy));
     this.epochSecond = context.clock().instant().getEpochSecond();
   }
 
   Execution run() {
     Transaction transaction = removal.transaction();
     if (!transaction.catalog().activeById(collection.collectionId()).equals(Optional.of(collection))
-        || !selection.policy.equals(new RetentionRecords(transaction, collection).policy())) {
+        || !selection.policy.equals(records.policy())) {
       repeatFrom = 1;
       return this;
+    }
+    if (selection.isPromiseBroken) {
+      records.add(Figure.VOID_PROMISES, 1);
+    }
+    Promises promises = records.promises(selection.policy, collection);
+    boolean arePromisesVoid = !promises.hasBasisOf(selection.promises);
+    if (selection.rule.isInAdvance() && selection.policy.maxBytes() > 0 && !arePromisesVoid) {
+      addConfirmedParts(promises);
     }
     transaction.markers().prepare(collection.collectionId());
     for (Candidate candidate : selection.candidates.values()) {
       long first = candidate.seqs.get(0);
-      if (candidate.outcome instanceof Candidate.Waiting waiting) {
+      if (arePromisesVoid && (candidate.isPromised || selection.rule == Rule.PROMISE)) {
+        repeatFrom = Math.min(repeatFrom, first);
+      } else if (candidate.outcome instanceof Candidate.Waiting waiting) {
         postpone(first, waiting);
       } else if (removal.log().isFull() || removal.log().bytes() >= selection.excess) {
         repeatFrom = Math.min(repeatFrom, first);
-      } else if (candidate.outcome instanceof Candidate.Confirmed confirmed) {
+      } else if (candidate.outcome instanceof Candidate.Confirmed confirmed
+          && selection.rule != Rule.PROMISE) {
         apply(candidate, confirmed);
       }
     }
     freedBytes += removal.log().bytes();
     selection.leftovers.forEach(removal.log()::remove);
-    var records = new RetentionRecords(transaction, collection);
+    witnesses.values().forEach(records::setWitness);
     records.add(Figure.CUT_COMMITS, cutCommits);
     records.add(Figure.EXPIRING_MARKERS, expiringMarkers);
     records.add(Figure.LASTING_MARKERS, lastingMarkers);
@@ -105,6 +128,18 @@ final class Execution {
       }
     }
     return this;
+  }
+
+  private void addConfirmedParts(Promises promises) {
+    long start = selection.start;
+    for (Candidate candidate : selection.candidates.values()) {
+      if (!(candidate.outcome instanceof Candidate.Confirmed)) {
+        promises.add(start, candidate.tip.seq() - 1);
+        start = candidate.tip.seq();
+      }
+    }
+    promises.add(start, selection.end);
+    records.setPromises(promises);
   }
 
   private void postpone(long seq, Candidate.Waiting waiting) {
@@ -165,6 +200,13 @@ final class Execution {
                   isCopy,
                   Eviction.Status.UNKNOWN));
       evicted.add(candidate.docId);
+      if (!confirmed.isDelivered()) {
+        candidate.onlyKeepers.forEach(
+            id -> witnesses.put(id, new Witness(id, candidate.docId, tip.heads(), tip.seq())));
+        if (expiry.date(tip.seq(), candidate.epochSecond, epochSecond)) {
+          records.setHubExpiry(expiry);
+        }
+      }
       if (!isUnconfirmed) {
         expiringMarkers += isLasting ? 0 : marker.units();
         lastingMarkers +=

@@ -27,6 +27,10 @@ final class LogPass {
     return round >= nextRound;
   }
 
+  long position() {
+    return position;
+  }
+
   /**
    * Returns the number of entries to select next. It is small after a selection that had to wait,
    * because later entries wait for the same reason, and grows with each selection that did not.
@@ -76,7 +80,7 @@ final class LogPass {
    * A handover frees no space, so it can wait for a larger batch and save the keeper a disk sync.
    */
   private int pauseAfterBlock(Rule rule, int removed) {
-    if (rule == Rule.HANDOVER) {
+    if (rule.isInAdvance()) {
       return BLOCKED_ROUNDS_MAX;
     }
     return removed > 0 ? 1 : Math.min(blockedRounds + 1, BLOCKED_ROUNDS_MAX);

@@ -12,6 +12,7 @@ import io.defradb.db.retention.keeper.Keeper;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.marker.MarkerIndex;
+import io.defradb.db.retention.policy.HubExpiry;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.removal.Garbage;
 import io.defradb.db.txn.StoreDatabase;
@@ -21,6 +22,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -175,6 +177,24 @@ public final class Retention {
     context.peers().audit();
   }
 
+  /** Records the age at which the hubs of a fleet remove documents for good; null = never. */
+  public void setHubExpiry(String collection, @Nullable Duration age) {
+    ConflictRetry.OWN.commit(
+        context.database(),
+        transaction ->
+            transaction
+                .catalog()
+                .activeByName(collection)
+                .ifPresent(
+                    version -> {
+                      var records = new RetentionRecords(transaction, version);
+                      HubExpiry expiry = records.hubExpiry();
+                      if (expiry.setAge(age, context.clock().instant().getEpochSecond())) {
+                        records.setHubExpiry(expiry);
+                      }
+                    }));
+  }
+
   /**
    * Deletes the markers of the documents that no keeper has, among some, and returns these. An
    * older state of such a document can then return, and its key can be written again.
@@ -293,8 +313,11 @@ public final class Retention {
   /** Returns a summary for each collection with a policy. */
   public List<RetentionSummary> summaries() {
     try (Transaction transaction = context.database().begin(true)) {
-      return readPolicies(transaction).keySet().stream()
-          .map(collection -> RetentionSummary.read(context, transaction, collection))
+      return readPolicies(transaction).entrySet().stream()
+          .map(
+              it ->
+                  RetentionSummary.read(
+                      context, transaction, it.getKey(), it.getValue(), sizes.get(it.getKey())))
           .toList();
     }
   }

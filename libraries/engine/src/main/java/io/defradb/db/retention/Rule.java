@@ -18,7 +18,12 @@ enum Rule {
    * Records the confirmations of a keeper that may have forgotten the documents when this node
    * evicts them.
    */
-  HANDOVER;
+  HANDOVER,
+  /** Records the confirmations of all keepers, with which {@link #SIZE} evicts while offline. */
+  PROMISE;
+
+  /** A collection stays above this share of its limit only if nothing can be evicted. */
+  static final double STUCK_FROM = 0.85;
 
   private static final double EVICTING_FROM = 0.8;
   private static final double DROPPING_FROM = 0.9;
@@ -38,8 +43,14 @@ enum Rule {
               ? above(DROPPING_FROM, max, sizeBytes)
               : 0;
       case HISTORY -> policy.keepCommits() > 0 || policy.keepFor() != null ? Long.MAX_VALUE : 0;
+      case PROMISE -> max > 0 && !policy.keepers().isEmpty() ? Long.MAX_VALUE : 0;
       case HANDOVER -> policy.evicts() && !policy.keepers().isEmpty() ? Long.MAX_VALUE : 0;
     };
+  }
+
+  /** Returns whether this rule only records confirmations. */
+  boolean isInAdvance() {
+    return this == HANDOVER || this == PROMISE;
   }
 
   private static long above(double share, long max, long size) {

@@ -12,6 +12,8 @@ import io.defradb.db.log.LogRecord;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
 import io.defradb.db.retention.marker.MarkerIndex;
+import io.defradb.db.retention.policy.Promises;
+import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.removal.Footprint;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
@@ -51,6 +53,7 @@ final class Selection {
   final CollectionVersion collection;
   final RetentionPolicy policy;
   final Rule rule;
+  final Promises promises;
 
   /** The bytes after which the rule is satisfied. */
   final long excess;
@@ -62,6 +65,12 @@ final class Selection {
 
   /** The Float counters whose commits the rule would cut if it could. */
   final Set<String> uncutCounters = new HashSet<>();
+
+  /** The entry before the first that was examined. */
+  long start;
+
+  /** Whether a keeper lacks a document that it has promised. */
+  boolean isPromiseBroken;
 
   /** The last entry that was examined. */
   long end;
@@ -90,6 +99,7 @@ final class Selection {
     this.collection = collection;
     this.policy = policy;
     this.rule = rule;
+    this.promises = new RetentionRecords(transaction, collection).promises(policy, collection);
     this.excess = excess;
     this.now = context.clock().instant();
     this.filter =
@@ -100,11 +110,12 @@ final class Selection {
 
   /** Examines the entries after a position, until it has selected {@code selectedMax} of them. */
   Selection read(long afterSeq, int selectedMax) {
-    end = afterSeq;
+    start = rule == Rule.PROMISE ? promises.skip(afterSeq) : afterSeq;
+    end = start;
     transaction.markers().prepare(collection.collectionId());
     long newest = transaction.log().newestSeq();
     Instant due = now.minus(age());
-    try (LogReader.Records records = transaction.log().records(afterSeq)) {
+    try (LogReader.Records records = transaction.log().records(start)) {
       for (LogRecord record = records.next(); isAtEnd && record != null; record = records.next()) {
         List<LogEntry> entries = record.entries();
         LogEntry entry = entries.get(entries.size() - 1);
@@ -239,6 +250,7 @@ final class Selection {
     Candidate candidate =
         candidates.computeIfAbsent(docId, any -> new Candidate(docId, tip, isCut));
     candidate.seqs.add(entry.seq());
+    candidate.epochSecond = entry.time().getEpochSecond();
     candidate.isUnsigned =
         tip.heads().size() == 1 && entry.kind() == LogEntry.Kind.DOCUMENT && entry.signer() == null;
     candidate.bytes += size;

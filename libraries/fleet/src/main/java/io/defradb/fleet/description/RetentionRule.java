@@ -4,10 +4,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.policy.PolicyJson;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +74,19 @@ public record RetentionRule(
   /** Returns the number of keepers that the rule needs at least. */
   public int keepersMin() {
     return Integer.parseInt(statedSettings().getOrDefault(CONFIRMATIONS, "1").strip());
+  }
+
+  /** Returns the age at which hubs remove the last copy of a document, if this rule consents. */
+  public Optional<Duration> expiry() {
+    Set<String> keys = new TreeSet<>(settings.keySet());
+    keys.remove("writeOnce");
+    return role.equals(Hub.ROLE)
+            && filter == null
+            && keys.equals(Set.of("evictAfter", "dropUnconfirmed", "acceptLimits"))
+        ? Optional.of(sample(0))
+            .filter(it -> it.options().contains(RetentionPolicy.Option.ACCEPT_LIMITS))
+            .map(RetentionPolicy::evictAfter)
+        : Optional.empty();
   }
 
   /** Returns the settings that the file has. */

@@ -13,6 +13,7 @@ import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.FleetStore;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.multiformats.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,11 @@ record MemberRetention(Retention retention, FleetStore store) {
           managed); // first, so that a crash leaves no policy that a later description misses
     }
     Map<String, RetentionPolicy> current = retention.policies();
+    Map<String, Duration> expiries = new TreeMap<>();
+    for (RetentionRule rule : description.retention(Hub.ROLE, Map.of())) {
+      rule.expiry().ifPresent(age -> expiries.put(rule.collection(), age));
+    }
+    expiries.forEach(retention::setHubExpiry);
     for (String collection : description.collections()) {
       // Documents that an earlier rule has evicted stay with the hubs, too.
       if (rules.containsKey(collection)
@@ -82,6 +88,9 @@ record MemberRetention(Retention retention, FleetStore store) {
         errors.add("the retention of " + collection + " cannot be set: " + failure.getMessage());
       }
     }
+    description.collections().stream()
+        .filter(name -> !expiries.containsKey(name))
+        .forEach(name -> retention.setHubExpiry(name, null));
     if (managed.retainAll(rules.keySet())) {
       setManaged(managed);
     }

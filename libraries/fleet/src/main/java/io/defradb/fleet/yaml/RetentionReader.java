@@ -90,9 +90,11 @@ final class RetentionReader {
         || (rule.filter() != null && !rule.filter().operands().isEmpty())) {
       throw entry.error("a rule for hubs cannot use labels or placeholders");
     }
-    if (!entry.has("connector") || entry.has("dropUnconfirmed") || entry.has("confirmations")) {
+    boolean isForKafka =
+        entry.has("connector") && !entry.has("dropUnconfirmed") && !entry.has("confirmations");
+    if (!isForKafka && entry.check(rule::expiry).isEmpty()) {
       throw entry.error(
-          "hubs are the keepers of the fleet, so they remove only what Kafka has: name a connector, and neither dropUnconfirmed nor confirmations");
+          "hubs are the keepers of the fleet, so they remove only what Kafka has: name a connector, and neither dropUnconfirmed nor confirmations. To remove old documents for good, set only evictAfter, with dropUnconfirmed: true and acceptLimits: true");
     }
   }
 

@@ -145,7 +145,7 @@ final class PushingServices implements AutoCloseable {
         new ChangeReader(
             host, transport.gate, transport.pacer, context.events(), context.scheduler());
     retention = context.served().retention();
-    audit = new KeeperAudit(host, database, context.scheduler());
+    audit = new KeeperAudit(host, database, context.scheduler(), context.clock());
     host.listen(audit);
     retention.connect(
         new NetworkRetention(

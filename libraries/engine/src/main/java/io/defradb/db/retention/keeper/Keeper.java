@@ -22,6 +22,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms documents that are on this node's disk, so that another node can forget them.
@@ -43,7 +44,7 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
         return Confirmation.refusal("it lacks the collection");
       }
       var records = new RetentionRecords(transaction, collection);
-      RetentionPolicy own = records.policy();
+      RetentionPolicy own = forgetting(records);
       if (own != null && !own.canKeep()) {
         return Confirmation.refusal(
             "it forgets the collection itself, without waiting for a connector");
@@ -71,6 +72,12 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
     }
   }
 
+  /** Returns this node's policy, unless it only removes documents that have expired for all. */
+  private static @Nullable RetentionPolicy forgetting(RetentionRecords records) {
+    RetentionPolicy policy = records.policy();
+    return policy == null || records.hubExpiry().explains(policy) ? null : policy;
+  }
+
   /**
    * Keeps this node's own retention from removing the history that the claims rely on. It reads no
    * document in the write, so writers cannot delay it.
@@ -83,7 +90,7 @@ public record Keeper(Database database, KeyValueStore store, Feed feed) {
       if (collection == null) {
         return;
       }
-      RetentionPolicy own = new RetentionRecords(write, collection).policy();
+      RetentionPolicy own = forgetting(new RetentionRecords(write, collection));
       for (Claim claim : request.claims()) {
         Tip tip =
             claim.isCut() && (own == null || own.canKeep())

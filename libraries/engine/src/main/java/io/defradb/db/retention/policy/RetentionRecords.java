@@ -13,7 +13,9 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -31,6 +33,9 @@ public final class RetentionRecords {
   private static final char AWAITED = 'n';
   private static final char READABLE = 'r';
   private static final char KEEPER_MARK = 'c';
+  private static final char PROMISES = 'm';
+  private static final char HUB_EXPIRY = 'e';
+  private static final char WITNESSES = 's';
   private static final int KEEPERS_MAX = 32;
 
   /** The stored numbers. */
@@ -60,6 +65,8 @@ public final class RetentionRecords {
     MOVED_AT('G'),
     /** The fewest confirmations of an eviction that has not needed all keepers; 0 without one. */
     FEWEST_COPIES('F'),
+    /** How often the promises of the keepers have become void. */
+    VOID_PROMISES('O'),
     /** The time of the last eviction, cut or truncation, in epoch microseconds. */
     REMOVED_AT('V'),
     /** The time at which the policy was last changed, in epoch microseconds. */
@@ -220,8 +227,55 @@ public final class RetentionRecords {
 
   /** Records that the keepers must confirm the evicted documents again. */
   public void voidConfirmations(String cause) {
+    add(Figure.VOID_PROMISES, 1);
     local.put(
         Space.RETENTION, key(VOID), new ByteSink().text(cause).varint(voidCount() + 1).toBytes());
+  }
+
+  /** Returns the promises that hold for a policy. */
+  public Promises promises(RetentionPolicy policy, CollectionVersion collection) {
+    String basis =
+        String.join(
+            " ",
+            Long.toString(get(Figure.VOID_PROMISES)),
+            idsWithout(policy.keepers(), List.of()).stream().sorted().toList().toString(),
+            policy.connector(),
+            policy.filter().isEmpty() ? "" : collection.versionId() + policy.filter());
+    return new Promises(basis, read(PROMISES).orElse(null));
+  }
+
+  public void setPromises(Promises promises) {
+    local.put(Space.RETENTION, key(PROMISES), promises.encode());
+  }
+
+  public HubExpiry hubExpiry() {
+    return new HubExpiry(read(HUB_EXPIRY).orElse(null));
+  }
+
+  public void setHubExpiry(HubExpiry expiry) {
+    local.put(Space.RETENTION, key(HUB_EXPIRY), expiry.encode());
+  }
+
+  /** Replaces the witness of a keeper, unless an audit is to ask for it. */
+  public void setWitness(Witness witness) {
+    Map<String, Witness> all = new LinkedHashMap<>();
+    Stream.of(witnessesOfFailed(), List.of(witness), witnesses())
+        .flatMap(List::stream)
+        .limit(KEEPERS_MAX)
+        .forEach(it -> all.putIfAbsent(it.keeper(), it));
+    var out = new ByteSink().varint(all.size());
+    all.values().forEach(it -> it.write(out));
+    local.put(Space.RETENTION, key(WITNESSES), out.toBytes());
+  }
+
+  /** Returns the witnesses of the keepers that have lost documents, or were removed. */
+  public List<Witness> witnessesOfFailed() {
+    List<String> failed = texts(FAILED_KEEPERS);
+    return witnesses().stream().filter(it -> failed.contains(it.keeper())).toList();
+  }
+
+  private List<Witness> witnesses() {
+    return read(WITNESSES).map(in -> in.list(Witness::read)).orElse(List.of());
   }
 
   /** Records an eviction by a policy. */
@@ -241,17 +295,9 @@ public final class RetentionRecords {
     }
   }
 
-  /**
-   * Returns whether the failed keepers may be all that have confirmed some documents. If so, the
-   * count of failed keepers begins again.
-   */
-  public boolean takeLossOfAllCopies() {
-    long fewest = get(Figure.FEWEST_COPIES);
-    boolean isPossible = fewest > 0 && texts(FAILED_KEEPERS).size() >= fewest;
-    if (isPossible) {
-      local.delete(Space.RETENTION, key(FAILED_KEEPERS));
-    }
-    return isPossible;
+  /** Records that an audit has asked for the witnesses of the failed keepers. */
+  public void clearFailedKeepers() {
+    local.delete(Space.RETENTION, key(FAILED_KEEPERS));
   }
 
   /** Returns how often the confirmations have become void since the last audit. */

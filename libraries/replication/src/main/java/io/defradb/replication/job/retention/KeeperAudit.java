@@ -22,6 +22,7 @@ import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,7 @@ public final class KeeperAudit implements ConnectionListener {
   private final Host host;
   private final Database database;
   private final Executor workers;
+  private final InstantSource clock;
   private final KeeperConfirmations confirmations;
   private final Task task;
 
@@ -65,7 +67,8 @@ public final class KeeperAudit implements ConnectionListener {
 
   private volatile Consumer<PeerId> onRemoval = peer -> {};
 
-  public KeeperAudit(Host host, Database database, Scheduler scheduler) {
+  public KeeperAudit(Host host, Database database, Scheduler scheduler, InstantSource clock) {
+    this.clock = clock;
     this.host = host;
     this.database = database;
     this.workers = scheduler.workers();
@@ -196,7 +199,7 @@ public final class KeeperAudit implements ConnectionListener {
         .thenComposeAsync(
             isProbeOpen -> {
               CompletionStage<Boolean> all = CompletableFuture.completedFuture(isProbeOpen);
-              for (EvictionAudit audit : EvictionAudit.due(database)) {
+              for (EvictionAudit audit : EvictionAudit.due(database, clock.instant())) {
                 all =
                     all.thenComposeAsync(
                         before -> pass(audit, new HashSet<>()).thenApply(now -> before || now),

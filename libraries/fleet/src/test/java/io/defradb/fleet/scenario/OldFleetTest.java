@@ -1,0 +1,110 @@
+package io.defradb.fleet.scenario;
+
+import static io.defradb.replication.testing.RetentionNodes.create;
+import static io.defradb.replication.testing.RetentionNodes.readings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.db.account.AccountEntry;
+import io.defradb.document.DocId;
+import io.defradb.fleet.FleetCheck;
+import io.defradb.fleet.MemberStatus;
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import io.defradb.replication.testing.SimulatedDisk;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A fleet whose oldest documents have left no trace reports a loss only if there is one. */
+@Tag("slow")
+class OldFleetTest {
+  private static final String YAML =
+      """
+      name: plants
+      hubs: [%s]
+      schema: "type Reading { name: String }"
+      flows: [{collection: Reading, direction: up}]
+      retention: [%s]
+      """;
+  private static final String EXPIRY =
+      "{collection: Reading, role: hub, evictAfter: 10m, dropUnconfirmed: true, acceptLimits: true}";
+
+  @Test
+  void givenOneConfirmationAndExpiredMarkers_whenAHubIsRestored_thenNothingIsLost() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML.formatted(
+                "{name: hub-a}, {name: hub-b}",
+                "{collection: Reading, evictAfter: 2s, maxSize: 1MB, confirmations: 1}"),
+            true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    fleet.joinHub("hub-b");
+    fleet.run(Duration.ofSeconds(30));
+    var copy = fleet.hub.disk().copy();
+    for (int i = 0; i < 800; i++) {
+      create(device, "r" + i);
+      fleet.run(Duration.ofMillis(20));
+    }
+    fleet.run(Duration.ofSeconds(30));
+
+    restore(fleet, copy);
+
+    assertThat(readings(device)).isEmpty();
+    assertThat(readings(fleet.hub)).hasSize(800);
+    assertThat(device.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenAHubWhoseDocumentsExpire_whenItIsRestored_thenOnlyAYoungDocumentIsLost() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML.formatted("{name: hub-a}", EXPIRY + ", {collection: Reading, evictAfter: 10s}"),
+            true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    var copy = fleet.hub.disk().copy();
+    create(device, "old");
+    fleet.run(Duration.ofMinutes(11));
+    DocId young = create(device, "young");
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(readings(fleet.hub)).hasSize(1);
+    assertThat(readings(device)).isEmpty();
+
+    restore(fleet, copy);
+
+    assertThat(device.replication().account().entries())
+        .flatExtracting(AccountEntry::samples)
+        .containsExactly(young.text());
+  }
+
+  @Test
+  void givenADeviceThatKeepsDocumentsLongerThanItsHub_thenItNeitherSendsThemAgainNorKeepsThem() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML.formatted("{name: hub-a}", EXPIRY + ", {collection: Reading, evictAfter: 20m}"),
+            true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    create(device, "old");
+    fleet.run(Duration.ofMinutes(11));
+    var check = fleet.hub.fleet().check(FleetCheck.Request.ALL.repairing()).toCompletableFuture();
+    fleet.await("the check has ended", check::isDone);
+    assertThat(check.join().result()).isEqualTo(FleetCheck.Result.EQUAL);
+    assertThat(readings(fleet.hub)).isEmpty();
+
+    fleet.run(Duration.ofMinutes(10));
+
+    assertThat(readings(device)).isEmpty();
+    fleet.awaitState(fleet.hub, "pump", MemberStatus.State.OK);
+    fleet.awaitState(fleet.hub, "hub-a", MemberStatus.State.OK);
+  }
+
+  private static void restore(SimulatedFleet fleet, SimulatedDisk.Copy copy) {
+    fleet.hub.kill();
+    fleet.hub.disk().restore(copy);
+    fleet.hub.start();
+    fleet.run(Duration.ofMinutes(3));
+  }
+}

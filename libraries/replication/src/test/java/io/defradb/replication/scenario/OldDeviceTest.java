@@ -1,0 +1,78 @@
+package io.defradb.replication.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.acp.Principal;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.replication.testing.RetentionNodes;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A device that has turned its size limit over is as good as a new device. */
+@Tag("slow")
+class OldDeviceTest extends RetentionNodes {
+  private final String note =
+      new Random(1)
+          .ints(3_000, 'a', 'z')
+          .mapToObj(Character::toString)
+          .collect(Collectors.joining());
+  private int written;
+
+  @Test
+  void givenAnOutageAndARestart_thenItTakesAboutAsManyReadingsAsWhenItWasNew() {
+    edge.retention().set(READING, maxSize());
+    hub.kill();
+    int asNew = write(1_000);
+    hub.start();
+    run(120);
+    assertThat(write(2 * asNew)).isEqualTo(2 * asNew);
+    run(10);
+    assertThat(room()).isGreaterThan(85);
+
+    hub.kill();
+    restart(edge);
+    assertThat(write(1_000)).isBetween(asNew * 85 / 100, asNew * 110 / 100);
+    assertThat(room()).isZero();
+    hub.start();
+    run(120);
+
+    assertThat(readings(hub)).hasSize(written);
+    assertThat(edge.replication().account().entries()).isEmpty();
+  }
+
+  @Test
+  void givenAKeeperThatHasLostWhatItPromised_whenItIsUnreachable_thenNothingIsEvicted() {
+    edge.retention().set(READING, maxSize());
+    write(50);
+    run(10);
+    await(edge.replication().deleteReplicator(hub.asTarget(true)));
+    hub.retention().truncate(READING, Principal.ANONYMOUS, true);
+    run(10);
+    hub.kill();
+
+    write(1_000);
+
+    assertThat(readings(edge)).hasSize(written);
+  }
+
+  private int room() {
+    return edge.retention().summaries().get(0).roomPercent();
+  }
+
+  /** Writes readings until the collection is full, and returns their number. */
+  private int write(int max) {
+    int count = 0;
+    while (count < max && edge.retention().summaries().get(0).fullCause().isEmpty()) {
+      edge.replica()
+          .create(
+              READING,
+              "{\"name\":\"" + written++ + "\",\"note\":\"" + note + "\"}",
+              EncryptionChoice.NONE);
+      count++;
+      run(1);
+    }
+    return count;
+  }
+}
