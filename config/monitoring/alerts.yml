@@ -1,4 +1,5 @@
 # Thresholds are places to begin from: what is late depends on what the data are for (docs/operations.md).
+# Send the severity "critical" to a pager. The group "fleet" covers what the rules of nodes leave out for hubs.
 groups:
   - name: connectors
     rules:
@@ -11,7 +12,7 @@ groups:
       - alert: SourceDisconnected
         expr: defradb_connector_streaming_connected == 0
         for: 2m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ $labels.connector }} has no answer from its node"
       - alert: SinkLags
@@ -26,7 +27,7 @@ groups:
       - alert: SinkDisconnected
         expr: defradb_connector_sink_connected == 0
         for: 2m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ $labels.connector }} has no answer from its node"
       - alert: SinkStalled
@@ -34,10 +35,12 @@ groups:
         expr: >-
           defradb_connector_sink_position_lag > 0
           and increase(defradb_connector_sink_total_number_of_batches[10m]) == 0
+          and defradb_connector_sink_connected == 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.connector }} stores nothing"
+          runbook: docs/alerts.md#sinkstalled
       - alert: DeadLetters
         expr: increase(kafka_connect_dead_letters[10m]) > 0
         labels: {severity: warning}
@@ -49,31 +52,74 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.connector }}: {{ $value }} tasks have failed"
+          runbook: docs/alerts.md#taskfailed
   - name: nodes
     rules:
+      - alert: TargetDown
+        # HubDown names a dead hub instead, as long as another hub responds.
+        expr: >-
+          up{job=~"nodes.*|connect"} == 0
+          unless on (instance) (last_over_time(defradb_fleet_description[7d]) and on () defradb:silent_hub)
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} does not respond to Prometheus"
+          runbook: docs/alerts.md#targetdown
+      - alert: BufferFills
+        expr: >-
+          min by (member) (defradb_fleet_member_room_percent) < 15
+          or (defradb_retention_room_percent < 15 unless on (instance) defradb_fleet_description)
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.member }}{{ $labels.instance }} has {{ $value }}% of a size limit left"
+          runbook: docs/alerts.md#bufferfills
+      - alert: BackupOld
+        expr: >-
+          time() - defradb_backup_last_sent_seconds > 26 * 3600
+          and (defradb_backup_last_sent_seconds > 0 or defradb_uptime_seconds > 26 * 3600)
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has sent no backup for over a day"
+      - alert: ApiKeyExpires
+        expr: defradb_api_key_expiry_seconds - time() < 7 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "An API key of {{ $labels.instance }} expires within a week: see defradb client api-key list"
       - alert: ReplicatorLags
-        expr: defradb_replicator_lag > 10000
+        expr: >-
+          defradb_replicator_lag > 10000
+          unless on (instance) defradb_fleet_description
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} commits ahead of {{ $labels.peer }}"
       - alert: OwedDocuments
-        expr: defradb_replicator_owed > 0
+        expr: >-
+          defradb_replicator_owed > 0
+          unless on (instance) defradb_fleet_description
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} owes {{ $labels.peer }} {{ $value }} documents"
       - alert: WritesWithheld
-        expr: defradb_account_undelivered{state="withheld"} > 0
+        expr: >-
+          defradb_account_undelivered{state="withheld"} > 0
+          unless on (instance) defradb_fleet_description
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} withholds changes of {{ $value }} documents of {{ $labels.collection }} ({{ $labels.reason }}): see defradb client p2p account"
       - alert: WritesLost
-        expr: defradb_account_undelivered{state="lost"} > 0
+        expr: >-
+          defradb_account_undelivered{state="lost"} > 0
+          unless on (instance) defradb_fleet_description
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has lost changes of {{ $value }} documents of {{ $labels.collection }} ({{ $labels.reason }}): see defradb client p2p account"
+          runbook: docs/alerts.md#writeslost
       - alert: UniqueIndexViolated
         expr: defradb_account_warnings{cause="unique_index"} > 0
         labels: {severity: warning}
@@ -85,7 +131,9 @@ groups:
         annotations:
           summary: "{{ $labels.collection }} on {{ $labels.instance }} has the lens of another type, which can erase its values: the node's log has the remedy"
       - alert: ReplicatorDisconnected
-        expr: defradb_replicator_connected == 0
+        expr: >-
+          defradb_replicator_connected == 0
+          unless on (instance) defradb_fleet_description
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -103,10 +151,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The store of {{ $labels.instance }} does not work: {{ $labels.reason }}"
+          runbook: docs/alerts.md#storeerror
       - alert: CollectionFull
         expr: defradb_retention_full == 1
         for: 1m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} rejects writes to {{ $labels.collection }}: see defradb client retention status"
       - alert: UnconfirmedDataDropped
@@ -115,8 +164,10 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has removed documents of {{ $labels.collection }} that no keeper had confirmed"
       - alert: KeeperLostData
-        expr: defradb_retention_alarm == 1
-        labels: {severity: critical}
+        expr: >-
+          defradb_retention_alarm == 1
+          unless on (instance) defradb_fleet_description
+        labels: {severity: warning}
         annotations:
           summary: "No reachable keeper has documents of {{ $labels.collection }} that {{ $labels.instance }} has evicted"
       - alert: MqttFailing
@@ -125,6 +176,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not store the messages of its MQTT broker: see defradb client mqtt status"
+          runbook: docs/alerts.md#mqttfailing
       - alert: MqttMessagesRejected
         expr: defradb_mqtt_rejected_kept > 0
         labels: {severity: warning}
@@ -143,28 +195,53 @@ groups:
         annotations:
           summary: "{{ $labels.task }} keeps failing on {{ $labels.instance }}"
       - alert: RequestsFail
-        expr: rate(defradb_http_faults_total[5m]) > 0
+        expr: >-
+          rate(defradb_http_faults_total[5m]) > 0
+          unless on (instance) max_over_time(defradb_retention_full[10m]) == 1
+          unless on (instance) max_over_time(defradb_store_error[10m]) == 1
         for: 5m
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} answers requests with errors of its own"
   # Every hub reports every member. Each rule merges the reports, so a member raises one alert.
   - name: fleet
     rules:
+      - record: defradb:silent_hub
+        expr: >-
+          time() - max by (member) (defradb_fleet_member_last_contact_seconds) > 60
+          and on (member) defradb_fleet_member_version{role="hub"}
+          unless on (member) defradb_fleet_member_state{state!~"silent|unknown"}
+      - alert: HubDown
+        expr: defradb:silent_hub
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "No other hub has contact with {{ $labels.member }}"
+          runbook: docs/alerts.md#hubdown
       - alert: FleetMemberSilent
-        expr: time() - max by (member) (defradb_fleet_member_last_contact_seconds) > 900
-        for: 1m
+        # A label such as offline=14h allows a device a longer time.
+        expr: >-
+          time() - max by (member) (defradb_fleet_member_last_contact_seconds) > 900
+          unless on (member) time() - defradb_fleet_member_last_contact_seconds < defradb_fleet_member_offline_allowed_seconds
+          unless on (member) defradb_fleet_member_version{role="hub"}
+        for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "No hub has had contact with {{ $labels.member }} for over 15 minutes"
+          summary: "No hub has had contact with {{ $labels.member }} for {{ $value | humanizeDuration }}"
       - alert: FleetMemberLags
-        expr: max by (member) (defradb_fleet_member_state{state="lagging"})
+        expr: >-
+          max by (member) (defradb_fleet_member_state{state="lagging"})
+          unless on () defradb:silent_hub
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} has an old description, overdue changes in either direction, or an overdue report"
       - alert: FleetMemberFails
-        expr: max by (member) (defradb_fleet_member_state{state="failing"})
+        expr: >-
+          max by (member) (defradb_fleet_member_state{state="failing"})
+          unless on (member) defradb_fleet_member_undelivered > 0
+          unless on (member) defradb_fleet_member_room_percent == 0
+          unless on (member) (defradb_fleet_member_version{role="hub"} and on () defradb:silent_hub)
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -180,11 +257,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.member }} has lost changes of {{ $value }} documents of {{ $labels.collection }} ({{ $labels.reason }}): see defradb fleet status"
+          runbook: docs/alerts.md#fleetwriteslost
       - alert: FleetMemberCloned
         expr: max by (member) (defradb_fleet_member_state{state="cloned"})
         labels: {severity: critical}
         annotations:
           summary: "Two nodes use the key of {{ $labels.member }}"
+          runbook: docs/alerts.md#fleetmembercloned
       - alert: FleetMemberDiskLow
         expr: min by (member) (defradb_fleet_member_free_disk_bytes) < 500000000
         for: 5m
@@ -196,7 +275,7 @@ groups:
     rules:
       - alert: LakeDiffers
         expr: defradb_compare_rows{state=~"missing|stale|surplus"} > 0
-        labels: {severity: critical}
+        labels: {severity: warning}
         annotations:
           summary: "The table of {{ $labels.collection }} has {{ $value }} {{ $labels.state }} rows: see defradb-compare"
       - alert: LakeNotCompared

@@ -1,14 +1,17 @@
 package io.defradb.node;
 
+import io.defradb.error.DefraException;
 import io.defradb.fleet.FleetStatus;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
 import io.defradb.fleet.MemberStatus;
 import io.defradb.fleet.MemberStatus.State;
 import io.defradb.telemetry.MetricNames;
+import io.defradb.text.Quantities;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -87,6 +90,7 @@ final class FleetMetrics implements MultiCollector {
     }
 
     private void addFigures(Labels name, MemberAccount account) {
+      gauge(MetricNames.MEMBER_ROOM, name, account.roomPercent());
       gauge(MetricNames.MEMBER_BEHIND, name, account.behind().toSeconds());
       AccountMetrics.warnings(account.warnings())
           .forEach(
@@ -99,6 +103,7 @@ final class FleetMetrics implements MultiCollector {
       String version = report == null ? "" : printable(report.version());
       Labels info = Labels.of("role", member.role(), "group", member.group(), "version", version);
       gauge(MetricNames.MEMBER_VERSION, name.merge(info), 1);
+      gauge(MetricNames.MEMBER_OFFLINE, name, allowedOffline(member).toSeconds());
       gauge(MetricNames.MEMBER_STATE, name.merge(label(member.state())), 1);
       if (contact != null || member.state() != State.UNKNOWN) { // another hub may have contact
         gauge(MetricNames.MEMBER_CONTACT, name, contact == null ? 0 : contact.getEpochSecond());
@@ -113,6 +118,14 @@ final class FleetMetrics implements MultiCollector {
         counter(MetricNames.MEMBER_COMMITS_REJECTED, name, report.rejectedCommits());
         counter(MetricNames.MEMBER_SENT, name, report.sentBytes());
         counter(MetricNames.MEMBER_RECEIVED, name, report.receivedBytes());
+      }
+    }
+
+    private static Duration allowedOffline(MemberStatus member) {
+      try {
+        return Quantities.parseAge(member.labels().getOrDefault("offline", "0s"));
+      } catch (DefraException otherMeaning) {
+        return Duration.ZERO;
       }
     }
 

@@ -1,7 +1,9 @@
 package io.defradb.node;
 
 import io.defradb.db.Database;
+import io.defradb.db.Transaction;
 import io.defradb.db.feed.FeedConsumer;
+import io.defradb.db.restore.BackupTimes;
 import io.defradb.db.retention.RetentionSummary;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -9,6 +11,8 @@ import io.defradb.fleet.FleetStatus;
 import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.http.connection.HttpServer;
 import io.defradb.http.dispatch.HttpStats;
+import io.defradb.http.login.ApiKey;
+import io.defradb.http.login.LoginStore;
 import io.defradb.logging.TaskFailures;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
@@ -24,7 +28,11 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -69,6 +77,30 @@ final class MetricsPage {
     registry.getPrometheusRegistry().register(new AccountMetrics(peers, database));
     registry.getPrometheusRegistry().register(new FleetMetrics(fleet));
     registry.getPrometheusRegistry().register(new RetentionMetrics(retention));
+    Gauge.builder(
+            MetricNames.BACKUP_TIME,
+            () -> database.get().read(it -> BackupTimes.lastSent(it.local())).getEpochSecond())
+        .register(registry);
+    Gauge.builder(MetricNames.API_KEY_EXPIRY, () -> database.get().read(MetricsPage::nextKeyExpiry))
+        .register(registry);
+  }
+
+  /**
+   * A key that has a successor may expire. Returns infinity if no name is about to lose its key.
+   */
+  private static double nextKeyExpiry(Transaction transaction) {
+    InstantSource clock = InstantSource.system();
+    Map<String, Double> latest = new HashMap<>();
+    for (ApiKey key : new LoginStore(transaction.local(), Map.of(), clock).keys()) {
+      Instant expires = key.expires();
+      latest.merge(
+          key.name(),
+          expires == null ? Double.POSITIVE_INFINITY : (double) expires.getEpochSecond(),
+          Math::max);
+    }
+    return latest.values().stream()
+        .filter(time -> time > clock.millis() / 1e3)
+        .reduce(Double.POSITIVE_INFINITY, Math::min);
   }
 
   void registerTls(HttpServer server, LongSupplier renewalFailures) {

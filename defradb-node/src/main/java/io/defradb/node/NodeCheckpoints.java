@@ -7,6 +7,7 @@ import io.defradb.backup.BackupHeader;
 import io.defradb.backup.BackupKeys;
 import io.defradb.backup.BackupManifest;
 import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.FeedOrigins;
 import io.defradb.db.log.LogReader;
@@ -70,7 +71,7 @@ final class NodeCheckpoints implements CheckpointSource {
       }
       BackupHeader header =
           header(manifest(checkpoint, time, isRecorded, keys), withKeys ? keys : new TreeMap<>());
-      return new Taken(header, checkpoint, open);
+      return new Taken(header, checkpoint, open, engine.database());
     } catch (RuntimeException | Error failure) {
       if (checkpoint != null) {
         checkpoint.close();
@@ -170,8 +171,19 @@ final class NodeCheckpoints implements CheckpointSource {
             .toList());
   }
 
-  private record Taken(BackupHeader header, StoreCheckpoint checkpoint, Semaphore permits)
+  private record Taken(
+      BackupHeader header, StoreCheckpoint checkpoint, Semaphore permits, Database database)
       implements Copy {
+    @Override
+    public void noteSent() {
+      try {
+        ConflictRetry.OWN.commit(
+            database, it -> BackupTimes.noteSent(it.local(), header.manifest().time()));
+      } catch (DefraException rejected) {
+        // The backup is complete, and other metrics report a store that rejects writes.
+      }
+    }
+
     @Override
     public InputStream open(String name) throws IOException {
       checkpoint.requireIntact(name); // a damaged backup must not replace the good ones

@@ -25,6 +25,7 @@ record RetentionMetrics(Supplier<List<RetentionSummary>> summaries) implements M
       values.counter(MetricNames.RETENTION_EVICTED, name, summary.evictedDocuments());
       values.counter(MetricNames.RETENTION_CUT, name, summary.cutCommits());
       values.counter(MetricNames.RETENTION_DROPPED, name, summary.droppedDocuments());
+      values.gauge(MetricNames.RETENTION_ROOM, name, summary.roomPercent());
       values.gauge(MetricNames.RETENTION_FULL, name, summary.fullCause().isEmpty() ? 0 : 1);
       values.gauge(MetricNames.RETENTION_ALARM, name, summary.alarm().isEmpty() ? 0 : 1);
     }

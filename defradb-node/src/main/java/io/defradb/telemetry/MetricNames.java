@@ -17,6 +17,8 @@ public final class MetricNames {
   public static final String HTTP_CONNECTIONS = "defradb.http.connections";
   public static final String HTTP_STREAMS = "defradb.http.streams";
   public static final String TLS_EXPIRY = "defradb.tls.certificate.expiry.seconds";
+  public static final String API_KEY_EXPIRY = "defradb.api.key.expiry.seconds";
+  public static final String BACKUP_TIME = "defradb.backup.last.sent.seconds";
   public static final String TLS_RENEWAL_FAILURES = "defradb.tls.renewal.failures";
   public static final String TASK_FAILURES = "defradb.task.failures";
   public static final String QUERIES_LONG = "defradb.queries.long";
@@ -42,6 +44,7 @@ public final class MetricNames {
   public static final String RETENTION_DROPPED = "defradb.retention.dropped.documents";
   public static final String RETENTION_FULL = "defradb.retention.full";
   public static final String RETENTION_ALARM = "defradb.retention.alarm";
+  public static final String RETENTION_ROOM = "defradb.retention.room.percent";
 
   public static final String MQTT_MESSAGES = "defradb.mqtt.messages";
   public static final String MQTT_KEPT = "defradb.mqtt.rejected.kept";
@@ -131,6 +134,8 @@ public final class MetricNames {
   public static final String MEMBER_WARNINGS = "defradb.fleet.member.warnings";
 
   public static final String MEMBER_FREE_DISK = "defradb.fleet.member.free.disk.bytes";
+  public static final String MEMBER_OFFLINE = "defradb.fleet.member.offline.allowed.seconds";
+  public static final String MEMBER_ROOM = "defradb.fleet.member.room.percent";
   public static final String MEMBER_COMMITS_REJECTED = "defradb.fleet.member.commits.rejected";
   public static final String MEMBER_SENT = "defradb.fleet.member.sent.bytes";
   public static final String MEMBER_RECEIVED = "defradb.fleet.member.received.bytes";
@@ -145,6 +150,8 @@ public final class MetricNames {
           entry(HTTP_CONNECTIONS, "Open HTTP connections"),
           entry(HTTP_STREAMS, "HTTP responses being streamed"),
           entry(QUERIES_LONG, "Long queries that are running or queued"),
+          entry(BACKUP_TIME, "Unix time of the last backup that was sent completely; 0 if none"),
+          entry(API_KEY_EXPIRY, "Unix time at which the next name loses its last API key"),
           entry(TLS_EXPIRY, "Unix time at which the HTTPS certificate expires; +Inf without TLS"),
           entry(TLS_RENEWAL_FAILURES, "Failed attempts to renew the certificate by ACME"),
           entry(TASK_FAILURES, "Failed runs of a background task, which runs again later"),
@@ -160,6 +167,7 @@ public final class MetricNames {
           entry(RETENTION_CUT, "Commits that were cut from histories"),
           entry(RETENTION_DROPPED, "Documents that were removed without a confirmation"),
           entry(RETENTION_FULL, "1 while the collection rejects writes at its size limit"),
+          entry(RETENTION_ROOM, "Estimated share of the size limit that is left for an outage"),
           entry(RETENTION_ALARM, "1 if a keeper may have lost data that it had confirmed"),
           entry(MQTT_MESSAGES, "MQTT messages that were stored, repeated, ignored or rejected"),
           entry(MQTT_KEPT, "Rejected MQTT messages that the node keeps"),
@@ -199,6 +207,8 @@ public final class MetricNames {
           entry(MEMBER_BEHIND, "Seconds for which the device had lacked changes of its hub"),
           entry(MEMBER_UNDELIVERED, "Documents with withheld or lost changes, until acknowledged"),
           entry(MEMBER_WARNINGS, "Documents that the member has received with a warning"),
+          entry(MEMBER_ROOM, "Smallest share of a size limit that is left for an outage"),
+          entry(MEMBER_OFFLINE, "Time for which the member's label offline lets it be silent"),
           entry(MEMBER_FREE_DISK, "Free bytes on the disk of the member's store"),
           entry(MEMBER_COMMITS_REJECTED, "Rejected commits that the member has sent or received"),
           entry(MEMBER_SENT, "Bytes that the member has sent to peers"),

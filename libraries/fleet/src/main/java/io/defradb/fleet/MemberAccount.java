@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param revokedNeighbours the peer IDs of the revoked devices that may have fetched undelivered
  *     changes from a device. A report has up to {@link #NEIGHBOURS_MAX}
  * @param mark {@code null} unless a device has sent the report, and has undelivered writes
+ * @param roomPercent the smallest share of a size limit that is left for an outage; 100 if the
+ *     member has no limit, or does not report it
  */
 @PublicApi
 public record MemberAccount(
@@ -46,7 +48,8 @@ public record MemberAccount(
     List<PendingDocuments> pending,
     boolean isUnchecked,
     List<String> revokedNeighbours,
-    @Nullable ReportMark mark) {
+    @Nullable ReportMark mark,
+    int roomPercent) {
   /** A change that has waited for longer is overdue. */
   public static final Duration OVERDUE = ChangeAge.OVERDUE;
 
@@ -60,6 +63,36 @@ public record MemberAccount(
     hubsBehind = List.copyOf(hubsBehind);
     pending = List.copyOf(pending);
     revokedNeighbours = List.copyOf(revokedNeighbours);
+  }
+
+  /** Creates the account of a member without a size limit. */
+  public MemberAccount(
+      List<AccountEntry> entries,
+      List<Warning> warnings,
+      long omittedEntries,
+      long omittedWarnings,
+      Duration behind,
+      String source,
+      List<String> hubsBehind,
+      long acknowledgedWithheld,
+      List<PendingDocuments> pending,
+      boolean isUnchecked,
+      List<String> revokedNeighbours,
+      @Nullable ReportMark mark) {
+    this(
+        entries,
+        warnings,
+        omittedEntries,
+        omittedWarnings,
+        behind,
+        source,
+        hubsBehind,
+        acknowledgedWithheld,
+        pending,
+        isUnchecked,
+        revokedNeighbours,
+        mark,
+        100);
   }
 
   /** Returns whether an age is overdue. It counts whole seconds, as a report does. */
@@ -100,7 +133,8 @@ public record MemberAccount(
         pending,
         isUnchecked,
         revokedNeighbours,
-        mark);
+        mark,
+        roomPercent);
   }
 
   /** Returns the account with another mark. */
@@ -117,6 +151,7 @@ public record MemberAccount(
         pending,
         isUnchecked,
         revokedNeighbours,
-        other);
+        other,
+        roomPercent);
   }
 }

@@ -14,6 +14,9 @@ public interface CheckpointSource {
     /** Opens a file of the manifest. */
     InputStream open(String name) throws IOException;
 
+    /** Records that all files were sent. */
+    void noteSent();
+
     @Override
     void close();
   }

@@ -48,6 +48,7 @@ final class CheckpointStream implements StreamSource {
       int count = current.read(buffer);
       while (count < 0) {
         if (!files.hasNext()) {
+          copy.noteSent();
           return Progress.END;
         }
         current.close();

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 public record BackupTimes(List<Instant> times) {
   public static final BackupTimes UNKNOWN = new BackupTimes(List.of());
   private static final byte[] KEY = {'b'};
+  private static final byte[] SENT = {'s'};
   private static final int TIMES_MAX = 256;
 
   public BackupTimes {
@@ -40,6 +41,17 @@ public record BackupTimes(List<Instant> times) {
     var latest =
         new BackupTimes(times.subList(Math.max(0, times.size() - TIMES_MAX), times.size()));
     local.put(Space.RESTORE, KEY, Bytes.utf8(latest.toText()).toArray());
+  }
+
+  /** Records the time of a backup whose files were all sent. */
+  public static void noteSent(LocalState local, Instant time) {
+    local.put(Space.RESTORE, SENT, Bytes.utf8(time.toString()).toArray());
+  }
+
+  /** Returns the time of {@link #noteSent}; the epoch if there is none. */
+  public static Instant lastSent(LocalState local) {
+    byte[] stored = local.get(Space.RESTORE, SENT);
+    return stored == null ? Instant.EPOCH : Instant.parse(Bytes.wrap(stored).toUtf8());
   }
 
   public String toText() {

@@ -62,6 +62,7 @@ final class AccountCodec {
             "g",
             unlessEmpty(
                 account.revokedNeighbours().stream().limit(MemberAccount.NEIGHBOURS_MAX).toList()))
+        .put("f", unlessZero(100L - account.roomPercent()))
         .put("u", account.isUnchecked() ? true : null)
         .put("m", mark == null ? null : mark.number())
         .put(
@@ -132,7 +133,8 @@ final class AccountCodec {
                     .limit(COMMITS_MAX)
                     .map(AccountCodec::decodeCommit)
                     .toList())
-            : null);
+            : null,
+        (int) Math.max(0, 100 - count(fields, "f")));
   }
 
   private static NewestCommit decodeCommit(Fields fields) {

@@ -109,7 +109,9 @@ final class Reporter {
     tasks.problem().ifPresent(problems::add);
     mqttProblem(state).ifPresent(problems::add);
     List<String> waiting = new ArrayList<>();
+    int room = 100;
     for (RetentionSummary summary : links.retention().summaries()) {
+      room = Math.min(room, summary.roomPercent());
       if (!summary.fullCause().isEmpty()) {
         problems.add(summary.collection() + ": " + summary.fullCause());
       }
@@ -145,7 +147,7 @@ final class Reporter {
         links.host().traffic().receivedBytes(),
         problems,
         notes,
-        account(state, status));
+        account(state, status, room));
   }
 
   private Optional<String> mqttProblem(FleetState state) {
@@ -191,7 +193,7 @@ final class Reporter {
     return problems;
   }
 
-  private MemberAccount account(FleetState state, FlowStatus status) {
+  private MemberAccount account(FleetState state, FlowStatus status, int roomPercent) {
     List<PeerId> hubsBehind =
         MemberAccount.isOverdue(status.backlogAge()) ? flows.hubsBehind() : List.of();
     return new MemberAccount(
@@ -206,7 +208,8 @@ final class Reporter {
         status.account().pendingByCollection(),
         !status.isChecked(),
         neighbours.find(state),
-        null);
+        null,
+        roomPercent);
   }
 
   private String source(FleetState state) {

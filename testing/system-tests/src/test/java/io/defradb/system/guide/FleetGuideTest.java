@@ -9,17 +9,19 @@ import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Types the commands of {@code docs/fleet.md}, changing only ports and listen addresses. */
+/** Types the commands of the pages on fleets, changing only ports and listen addresses. */
 @Tag("long")
 class FleetGuideTest {
   @TempDir Path home;
 
-  @Test
-  void givenThePage_whenFollowedWordForWord_thenEachOutputIsAsItSays() throws Exception {
-    String page = Files.readString(Newcomer.CHECKOUT.resolve("docs/fleet.md"));
+  @ParameterizedTest
+  @ValueSource(strings = {"docs/fleet.md", "docs/fleet-production.md"})
+  void givenThePage_whenFollowedWordForWord_thenEachOutputIsAsItSays(String file) throws Exception {
+    String page = Files.readString(Newcomer.CHECKOUT.resolve(file));
     for (String port : List.of("9171", "9172", "9173", "9182", "9183")) {
       page = page.replaceAll("\\b" + port + "\\b", Integer.toString(FreePorts.next()));
     }
@@ -30,7 +32,8 @@ class FleetGuideTest {
       String script = "";
       String printed = "";
       for (Example example : examples) {
-        String text = example.text().strip();
+        String text =
+            example.text().strip().replaceAll("\\b9181\\b", Integer.toString(newcomer.port));
         if (example.kind() == Example.Kind.TEXT) {
           if (!printed.contains(text)) {
             awaitOutput(newcomer, script, text);
