@@ -9,7 +9,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.marker.DocumentMarkers;
-import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -43,10 +43,8 @@ record DocumentChoice(Transaction transaction, CollectionVersion collection, Pri
     if (collection.policy() != null && !principal.isTrusted()) {
       warnings.add("the filter finds only documents that this identity may read");
     }
-    var retention = new RetentionRecords(transaction, collection);
-    if (retention.get(RetentionRecords.Figure.EVICTED_DOCUMENTS) > 0
-        || retention.get(RetentionRecords.Figure.DROPPED_DOCUMENTS) > 0
-        || retention.get(RetentionRecords.Figure.TRUNCATED_AT) > 0) {
+    var forgotten = new Forgotten(transaction, collection);
+    if (forgotten.hasEvicted() || forgotten.has(Forgotten.Cause.TRUNCATION)) {
       warnings.add(
           "the filter cannot find the documents that this node has evicted or truncated: use a"
               + " keeper, or name their DocIDs");

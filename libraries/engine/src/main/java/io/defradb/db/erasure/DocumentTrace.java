@@ -5,10 +5,8 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.FirstCommit;
-import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.HistoryCut;
-import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
@@ -66,19 +64,25 @@ public record DocumentTrace(
   /** Reads the trace of a document; empty if this node cannot have had the document. */
   static Optional<DocumentTrace> read(
       Transaction transaction, CollectionVersion collection, DocId docId) {
-    var retention = new RetentionRecords(transaction, collection);
+    var forgotten = new Forgotten(transaction, collection);
+    boolean isPastKnown = forgotten.causes().isEmpty();
+    return switch (forgotten.of(docId)) {
+      case STORED, CUT ->
+          Optional.of(
+              isPastKnown
+                  ? ofStored(transaction, collection, docId)
+                  : undated(docId, Evidence.PRESENCE));
+      case EVICTED -> Optional.of(undated(docId, Evidence.PRESENCE));
+      case ERASED -> isPastKnown ? Optional.empty() : Optional.of(unknown(docId));
+      case UNKNOWN -> Optional.of(unknown(docId));
+      case NEVER_SEEN -> Optional.empty();
+    };
+  }
+
+  private static DocumentTrace ofStored(
+      Transaction transaction, CollectionVersion collection, DocId docId) {
     CommitReader commits = transaction.commits();
-    CommitReader.Tip tip = commits.tip(collection, docId).orElse(null);
-    DocumentMarkers markers = transaction.markers().of(collection.collectionId(), docId);
-    if (markers.eviction() != null) {
-      return Optional.of(undated(docId, Evidence.PRESENCE));
-    }
-    if (retention.get(Figure.UNMARKED_UNTIL) > 0 || retention.get(Figure.TRUNCATED_AT) > 0) {
-      return Optional.of(undated(docId, tip == null ? Evidence.NONE : Evidence.PRESENCE));
-    }
-    if (tip == null) {
-      return Optional.empty();
-    }
+    CommitReader.Tip tip = commits.tip(collection, docId).orElseThrow();
     Set<String> senders = new TreeSet<>();
     Set<String> signers = new TreeSet<>();
     Set<Cid> seen = new HashSet<>(tip.heads());
@@ -98,19 +102,18 @@ public record DocumentTrace(
         FirstCommit.entry(transaction, collection, docId)
             .filter(entry -> entry.kind() == LogEntry.Kind.DOCUMENT);
     // A summary drops the losing heads of fields, and leaves no gap in their place.
-    HistoryCut cut = markers.cut();
+    HistoryCut cut = transaction.markers().of(collection.collectionId(), docId).cut();
     Evidence partial =
         first.isEmpty() || (cut != null && cut.isSummarized())
             ? Evidence.PRESENCE
             : Evidence.VALUES;
-    return Optional.of(
-        new DocumentTrace(
-            docId,
-            first.map(LogEntry::seq).orElse(0L),
-            first.flatMap(DocumentTrace::sender).orElse(""),
-            isComplete && open.isEmpty() ? Evidence.COMPLETE : partial,
-            senders,
-            signers));
+    return new DocumentTrace(
+        docId,
+        first.map(LogEntry::seq).orElse(0L),
+        first.flatMap(DocumentTrace::sender).orElse(""),
+        isComplete && open.isEmpty() ? Evidence.COMPLETE : partial,
+        senders,
+        signers);
   }
 
   private static Optional<String> sender(LogEntry entry) {

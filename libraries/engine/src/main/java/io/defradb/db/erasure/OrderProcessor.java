@@ -4,8 +4,7 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.DocumentTrace.Evidence;
 import io.defradb.db.feed.Publications;
-import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.reclaim.Reclaimer;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
@@ -302,8 +301,7 @@ public final class OrderProcessor {
         !transaction.local().list(Space.FEED_CONSUMER, new byte[0], 1).isEmpty()
             || Publications.of(transaction.local(), collection.name()).stream()
                 .anyMatch(it -> !it.isReleased());
-    if (hasReaders
-        && new RetentionRecords(transaction, collection).get(Figure.UNMARKED_UNTIL) > 0) {
+    if (hasReaders && new Forgotten(transaction, collection).has(Forgotten.Cause.EXPIRY)) {
       return docIds.size(); // any of them may have been here
     }
     return (int)

@@ -4,8 +4,8 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionVersion;
 import java.util.Set;
 
@@ -43,7 +43,7 @@ public final class EvictionHistory {
     var records = new RetentionRecords(transaction, collection);
     RetentionPolicy policy = records.policy();
     return (policy != null && policy.evicts())
-        || records.get(Figure.EVICTED_DOCUMENTS) + records.get(Figure.DROPPED_DOCUMENTS) > 0
+        || new Forgotten(transaction, collection).hasEvicted()
         || transaction.markers().hasEvicted(id);
   }
 

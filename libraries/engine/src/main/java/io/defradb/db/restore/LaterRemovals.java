@@ -2,13 +2,13 @@ package io.defradb.db.restore;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.FeedFloors;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Finds what retention and truncations have done after a point. The log does not have the removed
@@ -24,12 +24,16 @@ final class LaterRemovals {
       Transaction transaction, CollectionVersion collection, long point, Instant time) {
     var records = new RetentionRecords(transaction, collection);
     String name = collection.name();
-    long truncatedAt = records.get(Figure.TRUNCATED_AT);
+    var forgotten = new Forgotten(transaction, collection);
+    long truncatedAt = forgotten.until(Forgotten.Cause.TRUNCATION);
     boolean isTruncated = truncatedAt > 0 && truncatedAt >= time.getEpochSecond();
     boolean isDated = records.get(Figure.REMOVED_AT) > 0;
     if (isDated
         ? records.time(Figure.REMOVED_AT).isAfter(time)
-        : isTruncated || hasRemoved(records) || FeedFloors.of(transaction, Set.of(name)) > point) {
+        : isTruncated
+            || forgotten.hasEvicted()
+            || forgotten.hasCut()
+            || FeedFloors.of(transaction, Set.of(name)) > point) {
       return Optional.of(
           isTruncated
               ? name + " was truncated since then"
@@ -42,10 +46,5 @@ final class LaterRemovals {
     return records.time(Figure.POLICY_SET_AT).isAfter(time)
         ? Optional.of("the retention policy of " + name + " has changed since then")
         : Optional.empty();
-  }
-
-  private static boolean hasRemoved(RetentionRecords records) {
-    return Stream.of(Figure.EVICTED_DOCUMENTS, Figure.DROPPED_DOCUMENTS, Figure.CUT_COMMITS)
-        .anyMatch(figure -> records.get(figure) > 0);
   }
 }

@@ -8,8 +8,7 @@ import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.keeper.Confirmation;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
 import io.defradb.db.retention.marker.Eviction;
-import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -252,10 +251,9 @@ final class CollectionRetention {
     boolean hasEvicted;
     boolean hasCut;
     try (Transaction transaction = context.database().begin(true)) {
-      var records = new RetentionRecords(transaction, collection);
-      hasEvicted =
-          records.get(Figure.EVICTED_DOCUMENTS) + records.get(Figure.DROPPED_DOCUMENTS) > 0;
-      hasCut = records.get(Figure.CUT_COMMITS) > 0;
+      var forgotten = new Forgotten(transaction, collection);
+      hasEvicted = forgotten.hasEvicted();
+      hasCut = forgotten.hasCut();
       if (hasEvicted) {
         context.orders().countRemoved(transaction.catalog().shortId(collection.collectionId()));
       }

@@ -560,6 +560,23 @@ class FleetErasureTest {
   }
 
   @Test
+  void givenADrop_whenADocumentIsCreatedAgain_thenItsEarlierHolderIsNamed() {
+    north.kill();
+    hub.fleet().revoke("north", true);
+    otherHub.kill();
+    fleet.run(Duration.ofSeconds(20));
+    RemovalAtHubTest.drop(hub, "Customer");
+    hub.stop();
+    hub.start();
+    fleet.run(Duration.ofSeconds(20));
+    assertThat(createAnn(hub)).isEqualTo(ann);
+
+    assertThat(hub.erasures().status(erase(hub)).nodes())
+        .extracting(ErasureStatus.Node::name)
+        .contains("north");
+  }
+
+  @Test
   void givenARestoredHubThatGetsItsRevocationBack_thenTheRevokedDeviceIsStillNamed() {
     SimulatedMember stolen = fleet.join("stolen", "", Map.of("site", "north"));
     fleet.run(Duration.ofSeconds(20));

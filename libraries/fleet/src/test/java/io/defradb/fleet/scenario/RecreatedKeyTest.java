@@ -83,6 +83,22 @@ class RecreatedKeyTest {
     assertThat(device.replication().warnings()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 50})
+  void givenATypeThatWasDroppedAndAddedAgain_whenAKeyIsCreatedAgain_thenItsWriteWins(int speed) {
+    set(device, create(1, 50), 51);
+    settle();
+    RemovalAtHubTest.drop(device, "Pump");
+    device.stop();
+    device.start();
+    settle();
+
+    create(1, speed);
+    settle();
+
+    assertThat(speeds(hub)).containsExactly(speed);
+  }
+
   @Test
   void givenATruncatedDeletion_whenTheKeyIsCreatedEqually_thenTheDeviceKeepsAndReportsIt() {
     device.replica().delete("Pump", create(1, 50).get(0));

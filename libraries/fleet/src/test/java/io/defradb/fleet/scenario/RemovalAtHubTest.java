@@ -53,12 +53,12 @@ class RemovalAtHubTest {
     hub.retention().truncate(READING, Principal.NODE, true);
   }
 
-  private static void drop(SimulatedMember hub) {
+  static void drop(SimulatedMember hub, String name) {
     String id =
-        hub.replica().database().read(it -> it.catalog().requireByName(READING)).collectionId();
+        hub.replica().database().read(it -> it.catalog().requireByName(name)).collectionId();
     ConflictRetry.OWN.commit(
         hub.replica().database(),
-        it -> new CollectionEditor().remove(it, Principal.NODE, List.of(READING), true));
+        it -> new CollectionEditor().remove(it, Principal.NODE, List.of(name), true));
     hub.replication().forget(Set.of(id));
   }
 
@@ -93,7 +93,7 @@ class RemovalAtHubTest {
       if (way.equals("truncate")) {
         truncate(fleet.hub);
       } else {
-        drop(fleet.hub);
+        drop(fleet.hub, READING);
       }
       if (way.equals("drop and add")) {
         SimulatedFleet.apply(fleet.hub, ONE_HUB);

@@ -108,17 +108,6 @@ public final class RetentionRecords {
     return read(POLICY).map(PolicyCodec::read).orElse(null);
   }
 
-  /**
-   * Returns whether a collection has evicted documents that have not returned. Those whose markers
-   * have expired count until the collection is truncated.
-   */
-  public static boolean lacksEvicted(Transaction transaction, CollectionVersion collection) {
-    var records = new RetentionRecords(transaction, collection);
-    return transaction.markers().hasEvicted(collection.collectionId())
-        || (records.get(Figure.EVICTED_DOCUMENTS) > 0
-            && records.get(Figure.UNMARKED_UNTIL) > records.get(Figure.TRUNCATED_AT));
-  }
-
   /** Returns whether a document that this node does not know can be one that it has changed. */
   public boolean hasLastingExpired() {
     return get(Figure.LASTING_EXPIRED_UNTIL) > get(Figure.TRUNCATED_AT);

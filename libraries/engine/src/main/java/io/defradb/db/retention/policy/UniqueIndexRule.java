@@ -15,7 +15,7 @@ public final class UniqueIndexRule {
   public static void require(Transaction transaction, CollectionVersion collection) {
     RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
     if ((policy != null && policy.evicts())
-        || RetentionRecords.lacksEvicted(transaction, collection)) {
+        || new Forgotten(transaction, collection).lacksEvicted()) {
       throw new DefraException(
           ErrorCode.UNSUPPORTED, EvictionLimits.UNIQUE_INDEX, "Collection", collection.name());
     }
@@ -25,7 +25,7 @@ public final class UniqueIndexRule {
   public static void requireForKey(Transaction transaction, CollectionVersion collection) {
     RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
     if ((policy == null || !policy.options().contains(RetentionPolicy.Option.WRITE_ONCE))
-        && RetentionRecords.lacksEvicted(transaction, collection)) {
+        && new Forgotten(transaction, collection).lacksEvicted()) {
       throw new DefraException(
           ErrorCode.UNSUPPORTED,
           "a new @key cannot see evicted documents, so a write of their keys would create them again. Remove the retention policy and bring them back with `p2p document sync --filter`, or choose write-once if none is written again",

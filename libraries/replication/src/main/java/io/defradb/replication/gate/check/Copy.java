@@ -7,6 +7,7 @@ import io.defradb.db.log.Origin;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.db.retention.marker.HistoryCut;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
@@ -87,8 +88,7 @@ public final class Copy {
   /** Returns the time up to which documents were removed without a marker; empty if none were. */
   public static Optional<Instant> unmarkedUntil(
       Transaction transaction, CollectionVersion collection) {
-    long until =
-        new RetentionRecords(transaction, collection).get(RetentionRecords.Figure.UNMARKED_UNTIL);
+    long until = new Forgotten(transaction, collection).until(Forgotten.Cause.EXPIRY);
     return until == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(until));
   }
 

@@ -5,7 +5,7 @@ import io.defradb.db.Slice;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -65,7 +65,7 @@ public record WrittenDocuments(
     CommitReader commits = view.transaction().commits();
     Scope matching = view.requested(collection, filter);
     Scope flow = view.scope(collectionId);
-    boolean hasEvicted = RetentionRecords.lacksEvicted(view.transaction(), collection);
+    boolean hasEvicted = new Forgotten(view.transaction(), collection).lacksEvicted();
     boolean isOutsideOnly = docIds.isEmpty() && view.sentFilter(collection).isPresent();
     if (isOutsideOnly && flow.isWhole()) {
       return new WrittenDocuments(List.of(), List.of(), null, hasEvicted);

@@ -1,7 +1,7 @@
 package io.defradb.replication.job.antientropy;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
@@ -202,11 +202,7 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
     return transaction
         .catalog()
         .activeById(collectionId)
-        .filter(
-            active ->
-                new RetentionRecords(transaction, active)
-                        .get(RetentionRecords.Figure.UNMARKED_UNTIL)
-                    > 0)
+        .filter(active -> new Forgotten(transaction, active).has(Forgotten.Cause.EXPIRY))
         .isPresent();
   }
 

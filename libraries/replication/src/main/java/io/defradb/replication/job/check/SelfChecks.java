@@ -2,7 +2,7 @@ package io.defradb.replication.job.check;
 
 import io.defradb.cache.LruMap;
 import io.defradb.db.Transaction;
-import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.peer.PeerId;
@@ -208,9 +208,7 @@ public final class SelfChecks implements ConnectionListener {
           ? new Expectation(flow.basis(), "", flow.received()) // the peer does not accept pushes
           : flow;
     }
-    boolean hasEvicted =
-        new RetentionRecords(transaction, collection).get(RetentionRecords.Figure.EVICTED_DOCUMENTS)
-            > 0;
+    boolean hasEvicted = new Forgotten(transaction, collection).hasEvictedConfirmed();
     return filter != null && (hasEvicted || !filter.equals(Sharing.UNFILTERED))
         ? new Expectation(Expectation.Basis.REPLICATOR, filter, "")
         : null;

@@ -2,8 +2,7 @@ package io.defradb.replication.job.follow;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.transport.EventLoop;
@@ -169,7 +168,7 @@ public final class LogFollower {
           collections.stream()
               .filter(FollowedCollection::isPulled)
               .mapToLong(
-                  it -> new RetentionRecords(transaction, it.version()).get(Figure.TRUNCATED_AT))
+                  it -> new Forgotten(transaction, it.version()).until(Forgotten.Cause.TRUNCATION))
               .reduce(0, Math::max);
       if (last > truncatedAt) {
         records.noteTruncation(last);

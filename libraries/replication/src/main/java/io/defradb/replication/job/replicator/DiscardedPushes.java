@@ -9,8 +9,7 @@ import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
@@ -86,10 +85,7 @@ record DiscardedPushes(Database database, PeerId peer, LongPredicate mayRepeatLo
   /** Returns whether this node may have forgotten an earlier document with equal commits. */
   private boolean mayBeCreatedAgain(
       Transaction transaction, CollectionVersion collection, LogEntry creation) {
-    var records = new RetentionRecords(transaction, collection);
-    return records.get(Figure.TRUNCATED_AT) > 0
-        || records.get(Figure.UNMARKED_UNTIL) > 0
-        || transaction.catalog().removedUpTo().containsKey(collection.collectionId())
+    return !new Forgotten(transaction, collection).causes().isEmpty()
         || mayRepeatLost.test(creation.seq());
   }
 }

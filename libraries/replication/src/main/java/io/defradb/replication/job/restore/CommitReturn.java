@@ -6,8 +6,7 @@ import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
-import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
@@ -87,7 +86,7 @@ public record CommitReturn(
             .catalog()
             .activeById(commit.collectionId())
             .filter(it -> !it.identity().hasKey())
-            .filter(it -> new RetentionRecords(transaction, it).get(Figure.UNMARKED_UNTIL) > 0)
+            .filter(it -> new Forgotten(transaction, it).has(Forgotten.Cause.EXPIRY))
             .filter(it -> transaction.commits().tip(it, docId).isEmpty())
             .isPresent();
   }

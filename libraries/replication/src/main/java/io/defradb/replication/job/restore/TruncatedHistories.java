@@ -11,6 +11,7 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.retention.RetentionPeers;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Host;
@@ -49,12 +50,12 @@ import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
- * Fetches the earlier commits of keys that a device has created again, after a truncation or after
- * their markers have expired, so that its new writes are repeated and win. No flow returns them if
- * the collection only flows up. The sign is a lost write that a hub has reported. Only a few of
- * those are listed, so all stored documents of the collection are examined once one has lost for
- * this reason. A creation that equals the earlier one gives no such sign, so the device also asks a
- * hub about each key that it creates. Thread-safe.
+ * Fetches the earlier commits of keys that a device has created again, after a truncation, a drop,
+ * or after their markers have expired, so that its new writes are repeated and win. No flow returns
+ * them if the collection only flows up. The sign is a lost write that a hub has reported. Only a
+ * few of those are listed, so all stored documents of the collection are examined once one has lost
+ * for this reason. A creation that equals the earlier one gives no such sign, so the device also
+ * asks a hub about each key that it creates. Thread-safe.
  *
  * <pre>
  * 't' -> the position up to which the creations in the log are examined, in the space of replicators
@@ -159,9 +160,7 @@ public final class TruncatedHistories {
   }
 
   private static boolean isTruncated(Transaction transaction, CollectionVersion collection) {
-    return collection.identity().hasKey()
-        && new RetentionRecords(transaction, collection).get(RetentionRecords.Figure.TRUNCATED_AT)
-            > 0;
+    return collection.identity().hasKey() && new Forgotten(transaction, collection).wasEmptied();
   }
 
   private static long position(Transaction transaction) {

@@ -2,8 +2,7 @@ package io.defradb.replication.job.retention;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.retention.marker.ForgottenCommits;
-import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -118,16 +116,11 @@ public record FetchFilter(
    * none were, or if the clock was set back since.
    */
   private long unmarkedUntil(Transaction transaction, CollectionVersion collection) {
-    var records = new RetentionRecords(transaction, collection);
-    long until = records.get(Figure.UNMARKED_UNTIL);
-    if (isOwn) {
-      long droppedAt =
-          Optional.ofNullable(transaction.catalog().removedUpTo().get(collection.collectionId()))
-              .flatMap(transaction.log()::next)
-              .map(drop -> drop.time().getEpochSecond())
-              .orElse(0L);
-      until = Math.max(until, Math.max(droppedAt, records.get(Figure.TRUNCATED_AT)));
-    }
+    var forgotten = new Forgotten(transaction, collection);
+    long until =
+        isOwn
+            ? forgotten.causes().stream().mapToLong(forgotten::until).max().orElse(0)
+            : forgotten.until(Forgotten.Cause.EXPIRY);
     return until > clock.instant().getEpochSecond() ? 0 : until;
   }
 

@@ -3,8 +3,8 @@ package io.defradb.replication.job.retention;
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.EvictionAudit;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
@@ -76,7 +76,9 @@ public final class FilteredSync {
       var records = new RetentionRecords(transaction, collection);
       RetentionPolicy policy = records.policy();
       needed = Math.max(1, records.keepers().size() - (policy == null ? 1 : policy.quorum()) + 1);
-      hasEvicted = records.get(Figure.EVICTED_DOCUMENTS) > 0 && !records.keepers().isEmpty();
+      hasEvicted =
+          new Forgotten(transaction, collection).hasEvictedConfirmed()
+              && !records.keepers().isEmpty();
     }
     nextSource();
     return result;
@@ -200,7 +202,7 @@ public final class FilteredSync {
     if (hasEvicted
         && page.next() == null
         && page.hasEvicted()
-        && returns.database().read(it -> RetentionRecords.lacksEvicted(it, collection))) {
+        && returns.database().read(it -> new Forgotten(it, collection).lacksEvicted())) {
       throw incomplete(
           "the keeper has evicted documents of the collection, too. Only Kafka has those");
     }

@@ -7,6 +7,7 @@ import io.defradb.db.retention.EvictionAudit;
 import io.defradb.db.retention.keeper.Claim;
 import io.defradb.db.retention.keeper.Confirmation;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.libp2p.host.Connection;
@@ -258,7 +259,7 @@ public final class KeeperAudit implements ConnectionListener {
                     KeeperConfirmations.hasConfirmed(
                         transaction, keeper.id(), collection.collectionId()))
             .toList();
-    if (records.get(Figure.UNMARKED_UNTIL) > 0) {
+    if (new Forgotten(transaction, collection).has(Forgotten.Cause.EXPIRY)) {
       for (PeerAddresses keeper : absent) {
         var unused = host.connect(keeper);
       }

@@ -6,6 +6,7 @@ import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.RetentionPeers;
 import io.defradb.db.retention.keeper.Confirmation;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -174,8 +175,7 @@ public record NetworkRetention(
       if ((names.isEmpty() || names.contains(collection.name()))
           && !pushed.contains(id)
           && transaction.markers().hasCuts(id)
-          && new RetentionRecords(transaction, collection).get(RetentionRecords.Figure.CUT_COMMITS)
-              > 0) {
+          && new Forgotten(transaction, collection).hasCut()) {
         List<PeerId> keepers =
             new RetentionRecords(transaction, collection)
                 .keepers().stream().map(name -> KeeperClient.parse(name).id()).toList();
