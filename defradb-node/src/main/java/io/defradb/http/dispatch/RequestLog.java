@@ -28,8 +28,11 @@ public final class RequestLog {
     if (status >= 500) {
       stats.faults.increment();
     }
-    if (LOG.isInfoEnabled()) {
-      LOG.atInfo()
+    // Successful probes and scrapes would be most of a log.
+    boolean isProbe =
+        status == 200 && (path.startsWith("/health-check") || path.equals("/metrics"));
+    if (isProbe ? LOG.isDebugEnabled() : LOG.isInfoEnabled()) {
+      (isProbe ? LOG.atDebug() : LOG.atInfo())
           .addKeyValue("Method", method)
           .addKeyValue("Path", withoutSecrets(path))
           .addKeyValue("Status", status)

@@ -11,9 +11,10 @@ import { notify } from '../ui/messages.js';
 export function accountCard({ pending, withheld, lost, entries, warnings }) {
   const figure = (number, state, tone) => badge(`${count(number)} ${state}`, number ? tone : 'good');
   return card(
-    'Documents with undelivered changes',
+    'Delivery of changes',
     element('div', { class: 'bar', id: 'account' }, figure(pending, 'pending', 'warn'), figure(withheld, 'withheld', 'bad'), figure(lost, 'lost', 'bad')),
     ...entries.map((entry) => entryView(entry, 'problem')),
+    ...(warnings.length ? [element('h3', {}, 'Notes on delivered changes')] : []),
     ...warnings.map((warning) => entryView(warning, 'faint')),
   );
 }
