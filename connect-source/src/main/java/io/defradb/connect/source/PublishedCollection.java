@@ -1,7 +1,5 @@
 package io.defradb.connect.source;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.Change;
 import io.defradb.client.DefraClient;
 import io.defradb.client.SnapshotQuery;
@@ -13,13 +11,14 @@ import io.defradb.connect.source.record.RowReader;
 import io.defradb.connect.source.record.VersionSchemas;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.snapshot.DocumentLookup;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import io.defradb.connect.source.snapshot.MeasuredRows;
+import io.defradb.connect.source.snapshot.MovedDocuments;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
@@ -125,8 +124,11 @@ public final class PublishedCollection {
       return feed.newest();
     }
     var query = new SnapshotQuery(List.of(name), 0, 1, "", "", 0, settings.filter().matching());
-    try (SnapshotStream<Struct> stream = client.snapshot(query, rows)) {
-      for (Change<Struct> line = stream.next(); line != null; line = stream.next()) {
+    var measured = new MeasuredRows(rows);
+    try (SnapshotStream<Struct> stream = client.snapshot(query, measured)) {
+      Supplier<@Nullable Change<Struct>> lines =
+          new MovedDocuments(settings).current(stream, measured);
+      for (Change<Struct> line = lines.get(); line != null; line = lines.get()) {
         if (settings.filter().hasDocument(line.docId())) {
           documents.accept(
               new Document(line.docId(), line.heads(), line.seq(), images.after(line)));
@@ -156,13 +158,6 @@ public final class PublishedCollection {
 
   /** Returns the sequence number of each commit in this node's feed; 0 if it is unknown. */
   public List<Long> locate(List<String> cids) throws InterruptedException {
-    ObjectNode body = JsonNodeFactory.instance.objectNode();
-    cids.forEach(body.putArray("cids")::add);
-    List<Long> seqs = new ArrayList<>();
-    client
-        .call("POST", "/changes/locate", body.toString().getBytes(StandardCharsets.UTF_8))
-        .path("seqs")
-        .forEach(seq -> seqs.add(seq.asLong()));
-    return seqs;
+    return lookup.locate(cids);
   }
 }

@@ -210,6 +210,28 @@ class SourceSettingsTest {
   }
 
   @Test
+  void givenDocumentsThatHaveMovedToAnotherGroup_thenASnapshotOmitsTheirOutdatedCopies()
+      throws Exception {
+    String changed = create(withUsers(), "changed");
+    String deleted = create(hub.client(), "deleted");
+    Pipeline.replicate(hub, other);
+    Pipeline.awaitAges(other.client(), "1", "1");
+    Pipeline.setAge(other.client(), changed, 7);
+    other
+        .client()
+        .graphql("mutation { delete_User(docID: \"" + deleted + "\") { name } }", Map.of());
+    String[] settings = {"defradb.groups", "b", "defradb.group.b.url", other.url().toString()};
+
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder, settings)) {
+      pipeline.deliver(1);
+      create(hub.client(), "later");
+      pipeline.deliver(2);
+
+      pipeline.compare().expect(0, "2 equal");
+    }
+  }
+
+  @Test
   void givenTwoHubs_whenTheTableEqualsOnlyOne_thenItDiffers() throws Exception {
     create(withUsers(), "both");
     Pipeline.replicate(hub, other);

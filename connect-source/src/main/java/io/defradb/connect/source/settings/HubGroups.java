@@ -1,6 +1,8 @@
 package io.defradb.connect.source.settings;
 
 import io.defradb.connect.settings.ConfigErrors;
+import io.defradb.connect.settings.NodeConfigKeys;
+import io.defradb.connect.settings.NodeConnectionConfig;
 import io.defradb.connect.settings.NodeSetting;
 import java.util.HashMap;
 import java.util.List;
@@ -9,6 +11,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 
@@ -26,6 +30,9 @@ public final class HubGroups {
 
   /** The setting that names the group in the settings of one group; users never write it. */
   static final String CURRENT = "defradb.task.group";
+
+  /** The setting that has the addresses of the unnamed group in the settings of a named group. */
+  private static final String UNNAMED_URL = "defradb.task.unnamed.url";
 
   private static final Pattern NAME = Pattern.compile("[\\w.-]{1,64}");
 
@@ -60,10 +67,29 @@ public final class HubGroups {
     for (String name : names) {
       Map<String, String> own = new HashMap<>(given);
       own.put(CURRENT, name);
+      own.put(UNNAMED_URL, given.getOrDefault(NodeSetting.URL.key(), ""));
       own.put(NodeSetting.URL.key(), given.getOrDefault(urlKey(name), ""));
       groups.put(name, own);
     }
     return groups;
+  }
+
+  /** Returns the connections to the other groups, from the settings of one group. */
+  static List<NodeConnectionConfig> others(Map<String, String> own) {
+    return Stream.concat(
+            Stream.of(UNNAMED_URL),
+            names(own).stream()
+                .filter(name -> !name.equals(own.get(CURRENT)))
+                .map(HubGroups::urlKey))
+        .map(key -> own.getOrDefault(key, ""))
+        .filter(url -> !url.isBlank())
+        .map(
+            url -> {
+              Map<String, String> other = new HashMap<>(own);
+              other.put(NodeSetting.URL.key(), url);
+              return NodeConfigKeys.access(new AbstractConfig(SourceConfigDef.DEF, other, false));
+            })
+        .toList();
   }
 
   static List<String> names(Map<String, String> given) {

@@ -120,6 +120,18 @@ public final class DocumentLookup {
     } while (!next.isEmpty());
   }
 
+  /** Returns the sequence number of each commit in the node's feed; 0 if it is unknown. */
+  public List<Long> locate(List<String> cids) throws InterruptedException {
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    cids.forEach(body.putArray("cids")::add);
+    List<Long> seqs = new ArrayList<>();
+    client
+        .call("POST", "/changes/locate", body.toString().getBytes(StandardCharsets.UTF_8))
+        .path("seqs")
+        .forEach(seq -> seqs.add(seq.asLong()));
+    return seqs;
+  }
+
   private JsonNode request(String method, String path, byte @Nullable [] body)
       throws InterruptedException {
     try {

@@ -58,6 +58,7 @@ public final class IncrementalSnapshots {
   private DefraClient client;
   private final EventMapper mapper;
   private final RowReader rows;
+  private final MovedDocuments moved;
   private final SnapshotProgress snapshotProgress;
   private final Map<SourcePartition, IncrementalPosition> waiting = new LinkedHashMap<>();
   private @Nullable Chunk chunk;
@@ -73,6 +74,7 @@ public final class IncrementalSnapshots {
     this.client = client;
     this.mapper = mapper;
     this.rows = rows;
+    this.moved = new MovedDocuments(settings);
     this.snapshotProgress = snapshotProgress;
   }
 
@@ -286,6 +288,7 @@ public final class IncrementalSnapshots {
           documents.put(last, line);
         }
       }
+      moved.removeOutdated(documents.values());
       return new Chunk(stream.seq(), isLast, last, documents);
     }
   }

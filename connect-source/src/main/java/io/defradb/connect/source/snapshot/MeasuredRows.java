@@ -10,11 +10,11 @@ import org.apache.kafka.connect.data.Struct;
  * Parses the documents of a Kafka source snapshot into Connect structs and counts their JSON bytes,
  * so that large documents are sent in smaller batches. Not thread-safe.
  */
-final class MeasuredRows implements ImageReader<Struct> {
+public final class MeasuredRows implements ImageReader<Struct> {
   private final RowReader rows;
   private long bytes;
 
-  MeasuredRows(RowReader rows) {
+  public MeasuredRows(RowReader rows) {
     this.rows = rows;
   }
 
@@ -24,6 +24,10 @@ final class MeasuredRows implements ImageReader<Struct> {
     Struct row = rows.read(schemaVersionId, json);
     bytes += json.currentLocation().getByteOffset() - begin;
     return row;
+  }
+
+  long bytes() {
+    return bytes;
   }
 
   /** Returns the number of bytes that were read since the last call. */

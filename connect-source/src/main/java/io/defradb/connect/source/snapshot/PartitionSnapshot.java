@@ -88,7 +88,7 @@ public final class PartitionSnapshot implements PartitionRead {
       long bytes = 0;
       while (records.size() < max && bytes < bytesMax && !isEnded) {
         Change<Struct> line = ahead;
-        ahead = line == null ? null : next(running);
+        ahead = line == null ? null : next();
         bytes += lines.takeBytes();
         if (line == null) {
           finish();
@@ -148,12 +148,12 @@ public final class PartitionSnapshot implements PartitionRead {
       mark = begun;
       records.add(markers.begin(sourcePartition(), begun, at(lastDocId)));
     }
-    ahead = next(opened);
+    ahead = next();
     return opened;
   }
 
-  private @Nullable Change<Struct> next(SnapshotStream<Struct> running) {
-    return lines.next(running, docId -> !from.parts().isSentBefore(docId));
+  private @Nullable Change<Struct> next() {
+    return lines.next(docId -> !from.parts().isSentBefore(docId));
   }
 
   @Override

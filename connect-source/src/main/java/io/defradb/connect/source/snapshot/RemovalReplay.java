@@ -63,13 +63,13 @@ public final class RemovalReplay implements PartitionRead {
       if (running == null) {
         running = lines.open(end, "", deletedAfter);
         stream = running;
-        ahead = nextRemoval(running);
+        ahead = nextRemoval();
       }
       long bytes = 0;
       for (Change<Struct> line = ahead;
           line != null && records.size() < max && bytes < bytesMax;
           line = ahead) {
-        ahead = nextRemoval(running);
+        ahead = nextRemoval();
         bytes += lines.takeBytes();
         boolean isLast = ahead == null;
         mapper.read(
@@ -92,8 +92,8 @@ public final class RemovalReplay implements PartitionRead {
     return records;
   }
 
-  private @Nullable Change<Struct> nextRemoval(SnapshotStream<Struct> running) {
-    Change<Struct> line = lines.next(running, docId -> true);
+  private @Nullable Change<Struct> nextRemoval() {
+    Change<Struct> line = lines.next(docId -> true);
     return line != null && line.op() == Change.Op.DELETE ? line : null;
   }
 

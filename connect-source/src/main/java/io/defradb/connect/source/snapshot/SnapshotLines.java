@@ -15,6 +15,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,7 @@ public final class SnapshotLines {
   private String collectionId = "";
 
   private boolean hasWarned;
+  private Supplier<@Nullable Change<Struct>> current = () -> null;
 
   public SnapshotLines(
       DefraClient client,
@@ -88,14 +90,15 @@ public final class SnapshotLines {
           "FeedID",
           opened.feedId());
     }
+    current = new MovedDocuments(settings).current(opened, rows);
     return opened;
   }
 
   /** Returns the next line that the settings and {@code isWanted} select; {@code null} = none. */
-  @Nullable Change<Struct> next(SnapshotStream<Struct> stream, Predicate<String> isWanted) {
-    Change<Struct> line = stream.next();
+  @Nullable Change<Struct> next(Predicate<String> isWanted) {
+    Change<Struct> line = current.get();
     while (line != null && !isSelected(line, isWanted)) {
-      line = stream.next();
+      line = current.get();
     }
     return line;
   }

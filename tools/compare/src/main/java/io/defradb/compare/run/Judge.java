@@ -201,6 +201,7 @@ final class Judge {
     Row row = document.row;
     return Comparator.comparing((Answer it) -> expectedAt(it, document).isEmpty())
         .thenComparing(it -> it.state() == State.UNKNOWN || it.state() == State.ABSENT)
+        .thenComparing(it -> it.state() != State.DELETED) // The former group of a site has a copy.
         .thenComparing(it -> row == null || !it.node().collection().continuesFeed(row.feed()))
         .thenComparing(Answer::state);
   }
