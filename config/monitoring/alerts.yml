@@ -14,7 +14,7 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.connector }} has no answer from its node"
+          summary: "{{ $labels.connector }} has no answer from its node {{ $labels.group }}"
       - alert: SinkLags
         # The age is that of the last batch, and stays where nothing follows.
         expr: >-

@@ -3,6 +3,7 @@ package io.defradb.connect.iceberg.table;
 import io.defradb.connect.consumer.SnapshotCoverage;
 import io.defradb.connect.consumer.TopicEnds;
 import io.defradb.connect.iceberg.column.Columns;
+import io.defradb.connect.iceberg.event.ChangeEvents;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -164,9 +165,12 @@ final class Sweep {
     if (isSoleFeed(version.position(), snapshot)) {
       throw FeedRule.undecided(version, String.join(" or ", feeds), snapshot.feed());
     }
+    if (version.table().schema().findField(ChangeEvents.GROUP) != null) {
+      return; // The other groups have feeds of their own.
+    }
     LOG.warn(
         "The table {} keeps its rows of the feeds {}, which the snapshot {} does not continue."
-            + " If their node has lost these documents, run defradb-compare --repair --lost-feeds ID",
+            + " That is normal with several hubs or groups. If their node has lost these documents, run defradb-compare --repair --lost-feeds ID",
         version.table().name(),
         feeds,
         snapshot.id());

@@ -42,6 +42,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
   private static final String CLAIM = "defradb.claim";
 
   private OutboxSettings settings = OutboxSettings.of(Map.of());
+  private boolean hasWarnedOfSnapshot;
   private DocumentTopics topics = new DocumentTopics(true);
 
   @Override
@@ -72,6 +73,11 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     String docId = DocumentTopics.docId(record.key(), envelope);
     return switch (envelope.text("op")) {
       case "c", "r" -> {
+        if (envelope.text("op").equals("r") && !hasWarnedOfSnapshot) {
+          hasWarnedOfSnapshot = true;
+          LOG.warn(
+              "A snapshot sends outbox messages in no particular order. Create the connector before the first message, or with snapshot.mode=since");
+        }
         requireWhole(record, docId);
         Object document = envelope.get("after");
         requirePayloadField(document, docId);
