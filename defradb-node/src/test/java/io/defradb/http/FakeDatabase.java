@@ -4,6 +4,7 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -30,7 +31,9 @@ final class FakeDatabase {
             (proxy, method, arguments) ->
                 method.getName().equals("begin")
                     ? transaction(ids.incrementAndGet(), (Boolean) arguments[0])
-                    : null);
+                    : method.isDefault()
+                        ? InvocationHandler.invokeDefault(proxy, method, arguments)
+                        : null);
   }
 
   private Transaction transaction(long id, boolean isReadOnly) {

@@ -419,7 +419,8 @@ class HostileClientTest {
         RawClient served = server.connect()) {
       assertThat(served.request("POST", "/api/v0/echo", "", "x").read().status()).isEqualTo(200);
       try (RawClient silent = server.connect()) {
-        await().until(() -> server.stats.connections() == 2);
+        // A connection is counted before its event loop makes it displaceable.
+        await().during(SHORT).until(() -> server.stats.connections() == 2);
 
         assertStillServing(server);
 
