@@ -1,6 +1,6 @@
 # The whole system in containers: a fleet of three edges and two hubs.
 # Records enter at an edge, replicate to the hubs, leave them for Kafka, and become a lake.
-# An object store, Prometheus with alerts, Grafana with a dashboard. How to start it: docs/compose.md.
+# An object store, Prometheus with alerts, Grafana with a dashboard. How to start it: docs/guide/compose.md.
 #
 # Edges 9181, 9184, 9185, hubs 9182, 9183, Kafka 9092, Connect 8083, S3 8333, Prometheus 9090, Grafana 3000: on this machine only.
 #

@@ -1,4 +1,4 @@
-# The fleet of ./quickstart mqtt. All keys: docs/fleet-file.md and docs/mqtt.md.
+# The fleet of ./quickstart mqtt. All keys: docs/reference/fleet-file.md and docs/guide/mqtt.md.
 name: plant
 hubs:
   - name: hub

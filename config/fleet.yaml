@@ -1,4 +1,4 @@
-# The fleet of docker-compose.yml and of ./quickstart fleet. All keys: docs/fleet-file.md.
+# The fleet of docker-compose.yml and of ./quickstart fleet. All keys: docs/reference/fleet-file.md.
 name: airports
 hubs:
   - name: hub

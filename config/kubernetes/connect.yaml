@@ -1,4 +1,4 @@
-# The three connectors on a worker of Strimzi. docs/kubernetes.md has the steps.
+# The three connectors on a worker of Strimzi. docs/guide/kubernetes.md has the steps.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnect
 metadata:

@@ -1,4 +1,4 @@
-# A hub with its volume, and an ingress for devices. docs/kubernetes.md has the steps.
+# A hub with its volume, and an ingress for devices. docs/guide/kubernetes.md has the steps.
 apiVersion: v1
 kind: Service
 metadata:

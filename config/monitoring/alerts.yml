@@ -1,4 +1,4 @@
-# Thresholds are places to begin from: what is late depends on what the data are for (docs/operations.md).
+# Thresholds are places to begin from: what is late depends on what the data are for (docs/reference/operations.md).
 # Send the severity "critical" to a pager. The group "fleet" covers what the rules of nodes leave out for hubs.
 groups:
   - name: connectors
@@ -40,7 +40,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.connector }} stores nothing"
-          runbook: docs/alerts.md#sinkstalled
+          runbook: docs/guide/alerts.md#sinkstalled
       - alert: DeadLetters
         expr: increase(kafka_connect_dead_letters[10m]) > 0
         labels: {severity: warning}
@@ -52,7 +52,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.connector }}: {{ $value }} tasks have failed"
-          runbook: docs/alerts.md#taskfailed
+          runbook: docs/guide/alerts.md#taskfailed
   - name: nodes
     rules:
       - alert: TargetDown
@@ -64,7 +64,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not respond to Prometheus"
-          runbook: docs/alerts.md#targetdown
+          runbook: docs/guide/alerts.md#targetdown
       - alert: BufferFills
         expr: >-
           min by (member) (defradb_fleet_member_room_percent) < 15
@@ -73,7 +73,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.member }}{{ $labels.instance }} has {{ $value }}% of a size limit left"
-          runbook: docs/alerts.md#bufferfills
+          runbook: docs/guide/alerts.md#bufferfills
       - alert: BackupOld
         expr: >-
           time() - defradb_backup_last_sent_seconds > 26 * 3600
@@ -119,7 +119,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has lost changes of {{ $value }} documents of {{ $labels.collection }} ({{ $labels.reason }}): see defradb client p2p account"
-          runbook: docs/alerts.md#writeslost
+          runbook: docs/guide/alerts.md#writeslost
       - alert: UniqueIndexViolated
         expr: defradb_account_warnings{cause="unique_index"} > 0
         labels: {severity: warning}
@@ -151,7 +151,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The store of {{ $labels.instance }} does not work: {{ $labels.reason }}"
-          runbook: docs/alerts.md#storeerror
+          runbook: docs/guide/alerts.md#storeerror
       - alert: CollectionFull
         expr: defradb_retention_full == 1
         for: 1m
@@ -176,7 +176,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not store the messages of its MQTT broker: see defradb client mqtt status"
-          runbook: docs/alerts.md#mqttfailing
+          runbook: docs/guide/alerts.md#mqttfailing
       - alert: MqttMessagesRejected
         expr: defradb_mqtt_rejected_kept > 0
         labels: {severity: warning}
@@ -217,7 +217,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "No other hub has contact with {{ $labels.member }}"
-          runbook: docs/alerts.md#hubdown
+          runbook: docs/guide/alerts.md#hubdown
       - alert: FleetMemberSilent
         # A label such as offline=14h allows a device a longer time.
         expr: >-
@@ -257,20 +257,20 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.member }} has lost changes of {{ $value }} documents of {{ $labels.collection }} ({{ $labels.reason }}): see defradb fleet status"
-          runbook: docs/alerts.md#fleetwriteslost
+          runbook: docs/guide/alerts.md#fleetwriteslost
       - alert: FleetMemberCloned
         expr: max by (member) (defradb_fleet_member_state{state="cloned"})
         labels: {severity: critical}
         annotations:
           summary: "Two nodes use the key of {{ $labels.member }}"
-          runbook: docs/alerts.md#fleetmembercloned
+          runbook: docs/guide/alerts.md#fleetmembercloned
       - alert: FleetMemberDiskLow
         expr: min by (member) (defradb_fleet_member_free_disk_bytes) < 500000000
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.member }} has {{ $value | humanize }}B of free disk space"
-  # These rules need `defradb-compare --every`, scraped as the job "compare" (docs/lake.md).
+  # These rules need `defradb-compare --every`, scraped as the job "compare" (docs/connect/lake.md).
   - name: lake
     rules:
       - alert: LakeDiffers

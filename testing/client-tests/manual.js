@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 
 const FOLDER = new URL('target/', import.meta.url);
 
-export const PAGE = readFileSync(new URL('../../docs/graphql-clients.md', import.meta.url), 'utf8');
+export const PAGE = readFileSync(new URL('../../docs/reference/graphql-clients.md', import.meta.url), 'utf8');
 
 /** Writes each example of the page to the file that its first line names, for a node at `host`. */
 export function writeExamples(host) {

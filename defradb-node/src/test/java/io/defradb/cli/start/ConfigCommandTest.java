@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class ConfigCommandTest {
   private static final Path MANUAL =
-      Path.of(System.getProperty("defradb.home", "..")).resolve("docs/limits.md");
+      Path.of(System.getProperty("defradb.home", "..")).resolve("docs/reference/limits.md");
 
   private static final int MIB = 1 << 20;
 

@@ -21,14 +21,14 @@ class JavaPagesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "objects.md, 'cost=62.50, status=DONE, visits=1'",
-    "client.md, {Book=[{title=Emma}]}"
+    "reference/java/objects.md, 'cost=62.50, status=DONE, visits=1'",
+    "guide/java-client.md, {Book=[{title=Emma}]}"
   })
   void givenTheProgramOfAPage_whenItRuns_thenItPrintsWhatItStored(String page, String expected)
       throws Exception {
     Matcher program =
         Pattern.compile("(?s)```java\n(.*?)```")
-            .matcher(Files.readString(Path.of("../docs/java", page)));
+            .matcher(Files.readString(Path.of("../docs", page)));
     assertThat(program.find()).isTrue();
     Path source = Files.writeString(root.resolve("Program.java"), program.group(1));
     String java = ProcessHandle.current().info().command().orElseThrow();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Defects of the reference node that this node must not have: it returns a defined response instead
- * of crashing, varying or an empty status 500. They are listed in docs/differences.md.
+ * of crashing, varying or an empty status 500. They are listed in docs/reference/differences.md.
  */
 class ReferenceFaultsTest {
   private static final Pattern CID = Pattern.compile("bafy[a-z2-7]+");

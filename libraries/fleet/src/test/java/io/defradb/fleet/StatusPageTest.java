@@ -18,7 +18,7 @@ class StatusPageTest {
             Stream.of(Reason.values()).map(Reason::label),
             Stream.of(Problem.Cause.values()).map(Problem.Cause::label));
 
-    assertThat(Files.readAllLines(Path.of("../../docs/status.md")))
+    assertThat(Files.readAllLines(Path.of("../../docs/reference/status.md")))
         .filteredOn(line -> line.startsWith("#"))
         .map(line -> line.replaceAll("[#` ]", ""))
         .containsAll(labels.toList());

@@ -60,7 +60,7 @@ class StreamsExamplesTest {
   void givenTheManualsProgram_whenDebeziumsSerdeReadsEvents_thenItCountsTheLiveUsers()
       throws Exception {
     String program = Files.readString(Path.of("src/test/java/io/defradb/interop/UsersByAge.java"));
-    assertThat(Path.of("../../docs/streams.md"))
+    assertThat(Path.of("../../docs/connect/streams.md"))
         .content(UTF_8)
         .contains(
             program.substring(program.indexOf("public final"), program.indexOf("\n  private")));

@@ -13,7 +13,7 @@ import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Materialized;
 
-/** The first program of docs/streams.md. */
+/** The first program of docs/connect/streams.md. */
 public final class UsersByAge {
   record User(String name, Long age) {}
 

@@ -12,7 +12,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node removes of one collection, and who must have it first. See {@code docs/retention.md}.
+ * What a node removes of one collection, and who must have it first. See {@code
+ * docs/reference/retention.md}.
  *
  * @param evictAfter the time since a document's last change after which it is evicted; {@code null}
  *     = age evicts nothing

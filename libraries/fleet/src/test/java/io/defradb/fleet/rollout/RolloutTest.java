@@ -71,7 +71,8 @@ class RolloutTest {
 
   @Test
   void givenTheExampleOfTheManual_whenAppliedTwice_thenTheSecondPlanIsEmpty() throws IOException {
-    String yaml = Files.readString(Path.of("../../docs/fleet-file.md")).split("```(yaml)?", -1)[1];
+    String yaml =
+        Files.readString(Path.of("../../docs/reference/fleet-file.md")).split("```(yaml)?", -1)[1];
     hub.prepare(yaml);
     assertThat(hub.names()).isEmpty();
 

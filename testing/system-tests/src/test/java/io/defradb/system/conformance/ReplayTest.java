@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code src/test/conformance/floors.txt} contains the minimum number of passing exchanges for
  * each package; raise it when more pass. {@code differences.txt} names the exchanges that may fail;
- * docs/differences.md gives the reasons.
+ * docs/reference/differences.md gives the reasons.
  */
 @Tag("long")
 class ReplayTest {

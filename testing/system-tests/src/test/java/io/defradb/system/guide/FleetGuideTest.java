@@ -19,7 +19,7 @@ class FleetGuideTest {
   @TempDir Path home;
 
   @ParameterizedTest
-  @ValueSource(strings = {"docs/fleet.md", "docs/fleet-production.md"})
+  @ValueSource(strings = {"docs/guide/fleet.md", "docs/guide/fleet-production.md"})
   void givenThePage_whenFollowedWordForWord_thenEachOutputIsAsItSays(String file) throws Exception {
     String page = Files.readString(Newcomer.CHECKOUT.resolve(file));
     for (String port : List.of("9171", "9172", "9173", "9182", "9183")) {

@@ -6,42 +6,36 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs every example of the manual, page by page. */
+/** Runs the examples of the pages that need one node, page by page. */
 @Tag("slow")
 class ReferencePagesTest {
   private static final Path MANUAL = Newcomer.CHECKOUT.resolve("docs");
 
-  /** Pages with examples outside the folder {@code reference}. */
-  private static final List<String> CHAPTERS =
-      List.of(
-          "access-control.md",
-          "concepts.md",
-          "erasure.md",
-          "files.md",
-          "guide.md",
-          "logins.md",
-          "production.md",
-          "security.md",
-          "query-language.md",
-          "schema-changes.md");
-
   @TempDir Path home;
 
-  static List<String> pages() throws IOException {
-    try (Stream<Path> files = Files.list(MANUAL.resolve("reference"))) {
-      Stream<String> reference =
-          files
-              .filter(file -> !file.endsWith("production.md")) // only a link to the chapter
-              .map(file -> "reference/" + file.getFileName());
-      return Stream.concat(CHAPTERS.stream(), reference).sorted().toList();
-    }
+  static List<String> pages() {
+    return List.of(
+        "guide/concepts.md",
+        "guide/first-node.md",
+        "guide/production.md",
+        "guide/schema-changes.md",
+        "reference/access-control.md",
+        "reference/changes.md",
+        "reference/cli.md",
+        "reference/configuration.md",
+        "reference/erasure.md",
+        "reference/files.md",
+        "reference/http-api.md",
+        "reference/ingest.md",
+        "reference/logins.md",
+        "reference/query-language.md",
+        "reference/security.md");
   }
 
   @ParameterizedTest

@@ -33,7 +33,7 @@ class OutsideProjectTest {
           + "|jackson-(annotations|core|databind)|slf4j-api)/.*";
 
   private static final String SOURCES = "testing/system-tests/src/test/resources/outside/";
-  private static final String PACKAGING = "docs/java/packaging.md";
+  private static final String PACKAGING = "docs/reference/java/packaging.md";
   private static final String STARTER =
       "<dependency><groupId>io.defradb</groupId>"
           + "<artifactId>defradb-spring-boot-starter</artifactId></dependency>";
