@@ -10,25 +10,19 @@ import java.util.stream.Stream;
 import org.apache.iceberg.exceptions.ForbiddenException;
 import org.apache.iceberg.exceptions.NotAuthorizedException;
 import org.apache.kafka.common.config.ConfigException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tells wrong settings of the catalog and the storage from their outages. */
 final class CatalogProbe {
-  private static final Logger LOG = LoggerFactory.getLogger(CatalogProbe.class);
-
   /** The SQL states of a rejected login, an unknown database and a missing privilege. */
   private static final Pattern SQL_STATES = Pattern.compile("28...|3D000|42501");
 
   private static final Pattern S3_ERRORS =
-      Pattern.compile("NoSuchBucketException|Service: S3, Status Code: 40[13]");
+      Pattern.compile(
+          "NoSuchBucketException|Service: S3, Status Code: 40[13]|Unable to load region");
 
   private CatalogProbe() {}
 
-  /**
-   * Throws {@link ConfigException} if the catalog rejects the settings. An outage passes, because
-   * tasks wait for its end.
-   */
+  /** Throws {@link ConfigException} if the catalog is unavailable or rejects the settings. */
   static void requireAccess(IcebergSettings settings) {
     Map<String, String> properties = settings.catalogProperties();
     properties.put("rest.client.connection-timeout-ms", "5000");
@@ -38,12 +32,25 @@ final class CatalogProbe {
       catalog.get();
     } catch (RuntimeException failure) {
       Optional<String> rejection = findRejection(failure);
-      if (rejection.isPresent()) {
-        throw new ConfigException(
-            "iceberg.catalog.uri: the catalog rejects the connector: " + rejection.get());
+      if (rejection.isEmpty() && isStandalone()) {
+        return;
       }
-      LOG.warn("The catalog {} is unavailable: {}", settings.catalogName(), failure.getMessage());
+      throw new ConfigException(
+          "iceberg.catalog.uri: "
+              + rejection
+                  .map(reason -> "the catalog rejects the connector: " + reason)
+                  .orElseGet(() -> "the catalog cannot be used: " + describe(failure)));
     }
+  }
+
+  /** A standalone worker validates at each start, and must be able to start during an outage. */
+  private static boolean isStandalone() {
+    return System.getProperty("sun.java.command", "").contains(".ConnectStandalone ");
+  }
+
+  private static String describe(Throwable failure) {
+    Throwable cause = failure.getCause();
+    return failure.getMessage() + (cause == null ? "" : ": " + cause.getMessage());
   }
 
   /** Returns the message of a cause that no retry can remove. */

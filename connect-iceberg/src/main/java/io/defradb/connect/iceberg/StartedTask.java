@@ -59,8 +59,6 @@ final class StartedTask {
   /** The tables outlast a rebalance, which usually returns their topics to this task. */
   private final Map<String, CurrentStateTable> tables = new HashMap<>();
 
-  private boolean hasOpened;
-
   /** The assigned partitions whose offsets are still to be read from their tables. */
   private final Set<TopicPartition> unplaced = new HashSet<>();
 
@@ -106,7 +104,6 @@ final class StartedTask {
 
   void open(Collection<TopicPartition> partitions) {
     partitions.forEach(partition -> topics.computeIfAbsent(partition.topic(), this::newSink));
-    hasOpened = true;
     tables.entrySet().stream()
         .filter(it -> !topics.containsKey(it.getKey()))
         .forEach(it -> it.getValue().unload());
@@ -294,13 +291,8 @@ final class StartedTask {
 
   private CurrentStateTable newTable(String topic) {
     TableIdentifier name = settings.tableOf(topic);
-    var table =
-        new CurrentStateTable(
-            catalog, name, topic, settings.optionsOf(name), cache, metrics.tables());
-    if (hasOpened) {
-      table.postponeOrphanRemoval();
-    }
-    return table;
+    return new CurrentStateTable(
+        catalog, name, topic, settings.optionsOf(name), cache, metrics.tables());
   }
 
   private TopicSink newSink(String topic) {

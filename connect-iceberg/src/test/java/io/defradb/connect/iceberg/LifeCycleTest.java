@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.data.Struct;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,11 @@ class LifeCycleTest extends LakeFixture {
     task.open(topic, 0, 1).drain();
 
     assertThat(TestFiles.READS.get() - before).isLessThan(25);
+
+    before = TestFiles.READS.get();
+    lake.write(topic);
+
+    assertThat(TestFiles.READS.get() - before).as("a task on another worker").isLessThan(25);
   }
 
   @Test
@@ -104,5 +110,32 @@ class LifeCycleTest extends LakeFixture {
     assertThat(lake.rows(TestLake.USERS))
         .extracting(it -> it.getField("__group"))
         .containsExactly(null, "south");
+  }
+
+  @Test
+  void givenNoCatalogAtTheAddress_whenValidated_thenItIsRejected() {
+    lake.settings.put("iceberg.catalog.uri", "jdbc:postgresql://127.0.0.1:1/lake");
+
+    assertThat(new DefraIcebergSinkConnector().validate(lake.settings).configValues())
+        .flatMap(it -> it.errorMessages())
+        .singleElement()
+        .asString()
+        .contains("iceberg.catalog.uri", "cannot be used", "127.0.0.1:1");
+  }
+
+  @Test
+  void givenARegexRouter_whenTasksRestart_thenItsTableHasEachRecordOnce() throws Exception {
+    lake.settings.put("transforms", "route");
+    lake.settings.put("transforms.route.type", "org.apache.kafka.connect.transforms.RegexRouter");
+    lake.settings.put("transforms.route.regex", "shop\\.(.*)");
+    lake.settings.put("transforms.route.replacement", "raw_$1");
+    topic.put("a", "Ann", 1);
+    lake.write(topic);
+    topic.put("b", "Bob", 1);
+    lake.write(topic);
+
+    assertThat(metric("TotalNumberOfRecordsTaken")).isOne();
+    assertThat(lake.rows(TableIdentifier.of("lake", "raw_User"))).hasSize(2);
+    assertThat(lake.catalog.tableExists(TestLake.USERS)).isFalse();
   }
 }

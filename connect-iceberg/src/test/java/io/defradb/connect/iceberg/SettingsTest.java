@@ -27,6 +27,7 @@ class SettingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
+        "topics | north.User, south.User | need a table each",
         "iceberg.tables | users | namespace.table",
         "iceberg.tables | lake.${table} | namespace.table",
         "iceberg.tables.default-partition-by | a, bucket(b) | bucket(b) is not a column",
@@ -86,12 +87,12 @@ class SettingsTest {
   }
 
   @Test
-  void givenARouter_whenValidated_thenTheErrorNamesTheSettingForRoutes() {
+  void givenARouterThatSplitsATopic_whenValidated_thenItIsRejected() {
     Map<String, String> settings = new HashMap<>(VALID);
     settings.put("transforms", "route");
-    settings.put("transforms.route.type", "org.apache.kafka.connect.transforms.RegexRouter");
+    settings.put("transforms.route.type", "org.apache.kafka.connect.transforms.TimestampRouter");
 
-    assertThat(errors(settings)).singleElement().asString().contains("route-regex");
+    assertThat(errors(settings)).singleElement().asString().contains("only a RegexRouter");
   }
 
   @Test

@@ -50,8 +50,7 @@ sealed interface Tables extends AutoCloseable {
   default void close() {}
 
   /** The tables of an Iceberg connector. */
-  record OfConnector(Map<String, String> config, IcebergSettings settings, LazyCatalog catalog)
-      implements Tables {
+  record OfConnector(IcebergSettings settings, LazyCatalog catalog) implements Tables {
 
     /** Reads the configuration. {@code table} replaces its tables, unless it is empty. */
     static OfConnector parse(Map<String, String> given, String table) {
@@ -64,7 +63,7 @@ sealed interface Tables extends AutoCloseable {
       }
       var settings = new IcebergSettings(config);
       return new OfConnector(
-          config, settings, new LazyCatalog(settings.catalogName(), settings.catalogProperties()));
+          settings, new LazyCatalog(settings.catalogName(), settings.catalogProperties()));
     }
 
     @Override
@@ -115,9 +114,7 @@ sealed interface Tables extends AutoCloseable {
 
     @Override
     public String transform() {
-      return config.getOrDefault("transforms", "").isBlank()
-          ? ""
-          : "a transform of the Iceberg connector";
+      return settings.mayChangeRecords() ? "a transform of the Iceberg connector" : "";
     }
 
     @Override

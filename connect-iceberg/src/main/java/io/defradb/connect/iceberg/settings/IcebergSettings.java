@@ -38,6 +38,7 @@ public final class IcebergSettings {
   private final Map<String, Pattern> routes = new HashMap<>();
   private final Map<String, Partitioning> partitionings = new HashMap<>();
   private final Partitioning defaultPartitioning;
+  private final TopicRouters routers;
 
   /**
    * Reads the settings.
@@ -48,6 +49,7 @@ public final class IcebergSettings {
     originals = new HashMap<>(settings);
     originals.values().removeIf(Objects::isNull);
     config = new AbstractConfig(IcebergConfigDef.create(), originals, false);
+    routers = new TopicRouters(originals);
     defaultPartitioning = parse(IcebergConfigDef.PARTITION_BY, Partitioning::parse);
     originals.keySet().forEach(this::readTableSetting);
     if (tables().isEmpty() || !tables().stream().allMatch(IcebergSettings::isTableName)) {
@@ -104,12 +106,15 @@ public final class IcebergSettings {
           IcebergConfigDef.CATALOG_URI,
           "Databricks does not support the position deletes by which this connector replaces rows: use another catalog");
     }
-    for (String alias : originals.getOrDefault("transforms", "").split(",", -1)) {
-      String key = "transforms." + alias.strip() + ".type";
-      if (originals.getOrDefault(key, "").strip().matches(".*\\.(Regex|Timestamp)Router")) {
+    routers.requireFixedNames();
+    Map<TableIdentifier, String> topicsByTable = new HashMap<>();
+    for (String topic : listedTopics()) {
+      String other = topicsByTable.put(tableOf(topic), topic);
+      if (other != null && !other.equals(topic)) {
         throw invalid(
-            key,
-            "a router has no effect, because each table stores the offsets of its original topic: use iceberg.table.TABLE.route-regex");
+            IcebergConfigDef.TABLES,
+            "the topics %s and %s need a table each, but both get %s"
+                .formatted(other, topic, tableOf(topic)));
       }
     }
     String gc = PROPERTIES_PREFIX + TableProperties.GC_ENABLED;
@@ -119,7 +124,8 @@ public final class IcebergSettings {
   }
 
   /** Returns the table of a topic, or throws if no route matches the topic. */
-  public TableIdentifier tableOf(String topic) {
+  public TableIdentifier tableOf(String originalTopic) {
+    String topic = routers.route(originalTopic);
     for (String table : tables()) {
       Pattern route = routes.get(table);
       if (route == null || route.matcher(topic).matches()) {
@@ -140,11 +146,22 @@ public final class IcebergSettings {
 
   /** Returns whether the connector reads a topic; true for all topics if the settings name none. */
   public boolean isSubscribedTo(String topic) {
-    String names = originals.getOrDefault(SinkTask.TOPICS_CONFIG, "");
     String regex = originals.getOrDefault(SinkTask.TOPICS_REGEX_CONFIG, "").strip();
-    return names.isBlank()
+    return listedTopics().isEmpty()
         ? regex.isEmpty() || topic.matches(regex)
-        : Arrays.stream(names.split(",", -1)).map(String::strip).anyMatch(topic::equals);
+        : listedTopics().contains(topic);
+  }
+
+  private List<String> listedTopics() {
+    return Arrays.stream(originals.getOrDefault(SinkTask.TOPICS_CONFIG, "").split(",", -1))
+        .map(String::strip)
+        .filter(topic -> !topic.isEmpty())
+        .toList();
+  }
+
+  /** Returns whether a transform may change or drop records. */
+  public boolean mayChangeRecords() {
+    return routers.hasOtherTransforms();
   }
 
   public TableOptions optionsOf(TableIdentifier table) {
@@ -169,7 +186,7 @@ public final class IcebergSettings {
     if (originals.getOrDefault("errors.tolerance", "").strip().equalsIgnoreCase("all")) {
       return "errors.tolerance=all can skip records";
     }
-    if (!originals.getOrDefault("transforms", "").isBlank()) {
+    if (mayChangeRecords()) {
       return "transforms can drop records";
     }
     if (!isLossFatal()) {

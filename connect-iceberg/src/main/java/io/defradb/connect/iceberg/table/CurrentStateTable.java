@@ -209,11 +209,6 @@ public final class CurrentStateTable {
     return isMore;
   }
 
-  /** Leaves the search for unused files to the next hourly run, because it reads every snapshot. */
-  public void postponeOrphanRemoval() {
-    maintenance.postponeOrphans();
-  }
-
   /** Returns whether a snapshot has ended whose sweep is still to be done. */
   public boolean hasPendingSweep() {
     Commits table = load();

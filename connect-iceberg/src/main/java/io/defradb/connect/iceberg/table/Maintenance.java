@@ -14,6 +14,8 @@ import org.slf4j.LoggerFactory;
 final class Maintenance {
   private static final Logger LOG = LoggerFactory.getLogger(Maintenance.class);
   private static final Duration ORPHANS_INTERVAL = Duration.ofHours(1);
+  private static final Duration FIRST_ORPHANS_DELAY = Duration.ofMinutes(10);
+  private static final int YOUNG_SNAPSHOTS_MAX = 5;
 
   /** Each collision leaves manifests and a copy of the metadata. */
   private static final int ABANDONED_MAX = 50;
@@ -22,6 +24,7 @@ final class Maintenance {
   private final TableCounters counters;
   private final DocumentLists lists = new DocumentLists();
   private long orphansDueNanos = System.nanoTime();
+  private boolean isNewWriter = true;
 
   /** Prevents endless commits to a catalog that discards the property with the copy. */
   private boolean wasPositionCopied;
@@ -64,7 +67,7 @@ final class Maintenance {
     if (compact(commits, version)) {
       return true;
     }
-    if (System.nanoTime() - orphansDueNanos >= 0 || commits.abandoned() >= ABANDONED_MAX) {
+    if (areOrphansDue(version) || commits.abandoned() >= ABANDONED_MAX) {
       if (reasonToKeep.isEmpty()) {
         removeOrphans(orphans, version);
       } else {
@@ -74,13 +77,18 @@ final class Maintenance {
             reasonToKeep.get());
       }
       commits.resetAbandoned();
-      postponeOrphans();
+      orphansDueNanos = System.nanoTime() + ORPHANS_INTERVAL.toNanos();
     }
     return false;
   }
 
-  void postponeOrphans() {
-    orphansDueNanos = System.nanoTime() + ORPHANS_INTERVAL.toNanos();
+  /** The search reads every snapshot, so a writer that has just got an old table postpones it. */
+  private boolean areOrphansDue(TableVersion version) {
+    if (isNewWriter && version.metadata().snapshots().size() > YOUNG_SNAPSHOTS_MAX) {
+      orphansDueNanos = System.nanoTime() + FIRST_ORPHANS_DELAY.toNanos();
+    }
+    isNewWriter = false;
+    return System.nanoTime() - orphansDueNanos >= 0;
   }
 
   /** Removes orphans if the files can be listed. Orphans cost only space until an erasure. */
