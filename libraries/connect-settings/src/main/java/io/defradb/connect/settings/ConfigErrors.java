@@ -44,12 +44,15 @@ public final class ConfigErrors {
   public static void addUnknown(
       Config config, Collection<String> given, Collection<String> own, List<String> foreign) {
     for (String key : given) {
+      if (FrameworkConfigKeys.isNote(key, own)) {
+        continue;
+      }
       boolean isForeign =
           FrameworkConfigKeys.isLike(key) || foreign.stream().anyMatch(key::startsWith);
       Optional<String> meant =
           isForeign
               ? FrameworkConfigKeys.meant(key, own)
-              : EquivalentSettings.of(key).filter(own::contains).or(() -> NearestName.of(key, own));
+              : EquivalentSettings.of(key).or(() -> NearestName.of(key, own)).filter(own::contains);
       if (!own.contains(key) && (!isForeign || meant.isPresent())) {
         String hint = meant.map(name -> " Did you mean " + name + "?").orElse("");
         add(config, key, "is not a setting of this connector." + hint);

@@ -16,6 +16,7 @@ final class EquivalentSettings {
           Map.entry("connection.uri", NodeSetting.URL.key()),
           Map.entry("mongodb.connection.string", NodeSetting.URL.key()),
           Map.entry("database.server.name", "topic.prefix"),
+          Map.entry("decimal.handling.mode", "logical.types.enabled"),
           Map.entry("table.include.list", "collection.include.list"),
           Map.entry("table.exclude.list", "collection.exclude.list"),
           Map.entry("column.include.list", "field.include.list"),

@@ -68,6 +68,12 @@ final class FrameworkConfigKeys {
 
   private FrameworkConfigKeys() {}
 
+  /** Returns whether a name is an operator's note, like {@code owner}, and resembles no setting. */
+  static boolean isNote(String key, Collection<String> own) {
+    return !key.contains(".")
+        && NearestName.of(key, NAMES).or(() -> NearestName.of(key, own)).isEmpty();
+  }
+
   static boolean isLike(String key) {
     return BEGINNINGS.stream().anyMatch(key::startsWith);
   }
