@@ -67,7 +67,7 @@ final class CollectionMonitor {
     if (settings.format() == OutputFormat.COMMIT) {
       planned.collections().forEach(CollectionMonitor::warnOfProtectedCommits);
     }
-    if (!settings.group().isEmpty()) {
+    if (!settings.group().isEmpty() && !settings.otherGroups().isEmpty()) {
       planned.collections().forEach(CollectionMonitor::warnOfSharedDocIds);
     }
   }
@@ -240,7 +240,9 @@ final class CollectionMonitor {
   /** Returns the view for further offsets. Changed documents stay marked until a snapshot. */
   private View adoptView(SourcePartition partition, SourceOffset at) {
     View current = feed.stateOf(partition).view();
-    View view = at.lineage().view().merge(current);
+    View view =
+        CollectionState.withoutFormerChecksum(at.lineage(), settings, partition.collection())
+            .merge(current);
     if (view.hasChangedDocuments() && !takesSnapshots(partition) && outdated.add(partition)) {
       LOG.warn(
           "The filter or the identity with which {} is read has changed. The topic lacks the documents that this adds, and keeps those that it removes, until the settings allow a snapshot, as snapshot.mode=initial does",

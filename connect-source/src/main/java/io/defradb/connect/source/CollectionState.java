@@ -3,6 +3,7 @@ package io.defradb.connect.source;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.connect.source.offset.DerivedFeeds;
+import io.defradb.connect.source.offset.Lineage;
 import io.defradb.connect.source.offset.Revision;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.offset.View;
@@ -66,6 +67,7 @@ record CollectionState(
     // The deletes for the documents outside a filter would remove the rows of a second connector.
     boolean isFiltered = CollectionFilters.of(settings.filter().matching(), collection).isPresent();
     String removals = json.path("removals").asText();
+    String fields = Revision.digests(json.path("fields").valueStream().map(JsonNode::asText));
     return new CollectionState(
         json.path("exists").asBoolean(),
         hasEvicted
@@ -76,16 +78,8 @@ record CollectionState(
         json.path("uniqueAmongGroups").asBoolean(),
         removals.isEmpty()
             ? Revision.UNKNOWN
-            : new Revision(
-                removals,
-                json.path("versionSwitches").asText(),
-                Revision.digests(json.path("fields").valueStream().map(JsonNode::asText)),
-                false),
-        view(
-            settings,
-            collection,
-            json.path("reader").asText(),
-            field -> !field.contains(".") || field.startsWith(collection + ".")),
+            : new Revision(removals, json.path("versionSwitches").asText(), fields, false),
+        view(settings, collection, json.path("reader").asText(), concerns(collection, fields)),
         partitions(isFiltered ? own : all, settings, collection),
         !others.isEmpty(),
         all.stream()
@@ -117,13 +111,23 @@ record CollectionState(
   }
 
   /**
-   * Returns a stored view without its checksum of fields, if release 0.3.0 has computed that for
-   * the current settings. It includes the fields of other collections.
+   * Returns the view of an offset, without its checksum of fields if the current settings give that
+   * checksum. It covers the fields that the collection had then, or in release 0.3.0 all entries.
    */
-  static View withoutFormerChecksum(View stored, SourceSettings settings, String collection) {
-    return stored.fields().equals(view(settings, collection, "", any -> true).fields())
-        ? stored.withFieldsOf(View.UNKNOWN)
-        : stored;
+  static View withoutFormerChecksum(Lineage stored, SourceSettings settings, String collection) {
+    return Stream.of(concerns(collection, stored.revision().fields()), any -> true)
+            .map(isOwn -> view(settings, collection, "", isOwn).fields())
+            .anyMatch(stored.view().fields()::equals)
+        ? stored.view().withFieldsOf(View.UNKNOWN)
+        : stored.view();
+  }
+
+  /** Returns a test whether an entry of a field list or a mask concerns a collection. */
+  private static Predicate<String> concerns(String collection, String fieldDigests) {
+    return entry ->
+        entry.contains(".")
+            ? entry.startsWith(collection + ".")
+            : Revision.mayInclude(fieldDigests, entry);
   }
 
   private static View view(

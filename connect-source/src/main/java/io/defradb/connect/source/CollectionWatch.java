@@ -51,7 +51,7 @@ final class CollectionWatch implements AutoCloseable {
    */
   CollectionWatch(SourceSettings settings, Runnable onChange) {
     this.clients =
-        settings.node().hasHubs()
+        settings.node().hasHubs() || !settings.otherGroups().isEmpty()
             ? new HubGroup(settings.node()).all().stream().map(Hub::probes).toList()
             : List.of(settings.node().client(Clock.systemUTC()));
     this.settings = settings;

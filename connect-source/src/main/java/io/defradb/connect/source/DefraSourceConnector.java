@@ -35,6 +35,7 @@ import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.ConnectorTransactionBoundaries;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
@@ -91,6 +92,11 @@ public final class DefraSourceConnector extends SourceConnector {
             byGroup.put(group, collections.stream().sorted().toList());
           }
         });
+    if (collections.isEmpty()
+        && !watches.values().stream().allMatch(CollectionWatch::hasResponse)) {
+      // Connect keeps the former tasks, which show the outage, and asks again.
+      throw new RetriableException("The collections are unknown until the node responds");
+    }
     if (collections.isEmpty()) {
       LOG.warn("No matching collection on the node yet: no task is started");
     }
@@ -183,6 +189,9 @@ public final class DefraSourceConnector extends SourceConnector {
     try {
       List<Hub> hubs =
           settings.node().hasHubs() ? new HubGroup(settings.node()).probeAll() : List.of();
+      if (hubs.isEmpty() && !settings.otherGroups().isEmpty()) { // a frozen group delays little
+        new HubGroup(settings.node()).all().get(0).probes().requireFeed();
+      }
       DefraClient client =
           hubs.isEmpty() ? settings.node().client(Clock.systemUTC()) : hubs.get(0).client();
       client.requireFeed();

@@ -3,15 +3,18 @@ package io.defradb.connect.source;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
+import io.defradb.connect.source.settings.UnsafeSettings;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
@@ -64,6 +67,11 @@ final class Heartbeats {
   }
 
   SourceRecord record(SourcePartition sourcePartition, SourceOffset offset) {
+    Optional<String> fault = UnsafeSettings.findHeartbeatFault(settings);
+    if (fault.isPresent()) {
+      throw new ConnectException(
+          "Only a heartbeat can store the offset of " + sourcePartition + ", but " + fault.get());
+    }
     return new SourceRecord(
         sourcePartition.toPartition(),
         offset.toMap(),

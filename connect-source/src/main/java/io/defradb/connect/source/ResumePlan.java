@@ -137,7 +137,7 @@ final class ResumePlan {
             .with(derivedFeeds)
             .with(
                 CollectionState.withoutFormerChecksum(
-                        start.lineage().view(), settings, partition.collection())
+                        start.lineage(), settings, partition.collection())
                     .merge(state.view()))
             .evicting(state.evicts());
     return lineage.revision().isKnown() ? lineage : lineage.with(state.revision());

@@ -54,13 +54,19 @@ final class SignalProcessor implements AutoCloseable {
     }
   }
 
-  private boolean mayBeForOtherGroup(Signal signal) {
-    return settings.isOneOfMany() && signal.collections().stream().anyMatch(settings.choice()::has);
+  /** Returns whether a name or an expression may select a collection that another group has. */
+  private boolean mayBeOfOtherGroup(String name) {
+    return !settings.otherGroups().isEmpty()
+        && !settings.choice().isFixed()
+        && !settings.collections().contains(name)
+        && (!CollectionSelector.isName(name) || settings.choice().has(name));
   }
 
   private void process(Signal signal) {
     List<SourcePartition> meant = meant(signal);
-    if (meant.isEmpty() && !sourcePartitions.isEmpty() && !mayBeForOtherGroup(signal)) {
+    if (meant.isEmpty()
+        && !sourcePartitions.isEmpty()
+        && signal.collections().stream().noneMatch(this::mayBeOfOtherGroup)) {
       LOG.warn("Signal {} names no collection that this task reads: {}", signal.id(), signal);
     }
     switch (signal.type()) {
@@ -70,7 +76,10 @@ final class SignalProcessor implements AutoCloseable {
         } else if (!meant.stream()
             .map(SourcePartition::collection)
             .toList()
-            .containsAll(signal.conditions().keySet())) {
+            .containsAll(
+                signal.conditions().keySet().stream()
+                    .filter(name -> !CollectionSelector.isName(name) || !mayBeOfOtherGroup(name))
+                    .toList())) {
           LOG.warn(
               "Ignoring signal {}: a condition names a collection that it does not read",
               signal.id());

@@ -108,7 +108,7 @@ final class SourceParts implements AutoCloseable {
     this.firstPositions = new FirstPositions(settings, sourcePartitions, client, failover, dropped);
     this.reporter =
         new ProgressReporter(
-            settings.readerName(shards),
+            settings.readerName(shards).replace(", ", "_"), // a node would not decode the comma
             client,
             offsets,
             firstPositions,

@@ -110,6 +110,33 @@ class DefraSourceConnectorTest {
   }
 
   @Test
+  void givenNotesOfAnOperator_whenValidated_thenOnlyNamesLikeSettingsAreErrors() {
+    Map<String, String> settings = new HashMap<>(WITHOUT_NODE);
+    List.of("description", "owner", "transform", "snapshot_mode", "decimal.handling.mode")
+        .forEach(key -> settings.put(key, "x"));
+
+    Map<String, List<String>> faults = faults(settings);
+
+    assertThat(faults).containsOnlyKeys("transform", "snapshot_mode", "decimal.handling.mode");
+    assertThat(faults.get("decimal.handling.mode").toString()).contains("logical.types.enabled?");
+  }
+
+  @Test
+  void givenATransformThatFailsAtHeartbeats_whenHubsNeedThem_thenValidationAsksForAPredicate() {
+    Map<String, String> settings = new HashMap<>(WITHOUT_NODE);
+    settings.put("transforms", "key");
+    settings.put("transforms.key.type", "org.apache.kafka.connect.transforms.ExtractField$Key");
+    assertThat(faults(settings)).containsOnlyKeys("defradb.url");
+
+    settings.put("defradb.url", "http://127.0.0.1:1,http://127.0.0.1:2");
+    assertThat(faults(settings).get("transforms").toString())
+        .contains("switch of hubs", "transforms.key", "predicate", "__defradb-heartbeat.p");
+
+    settings.put("transforms.key.predicate", "isHeartbeat");
+    assertThat(faults(settings)).containsOnlyKeys("defradb.url");
+  }
+
+  @Test
   void givenATopicNameThatKafkaDoesNotTake_whenValidated_thenItIsAnError() {
     assertThat(faults(Map.of("topic.prefix", "my nodes", "topic.delimiter", "/")))
         .containsOnlyKeys("topic.prefix", "topic.delimiter");

@@ -1,6 +1,7 @@
 package io.defradb.connect.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.settings.SourceSettings;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.common.metrics.PluginMetrics;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceConnectorContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
@@ -172,6 +174,19 @@ class RefusedTopicsTest {
       present.add("L".repeat(300));
       present.add("Z");
       assertThat(chosen(connector)).isEqualTo("A,Z");
+    } finally {
+      connector.stop();
+    }
+  }
+
+  /** An empty list of tasks would end the former tasks, whose metrics show the outage. */
+  @Test
+  void givenANodeThatIsDownAtTheStart_whenTasksAreMade_thenConnectMustAskAgain() {
+    var connector = new DefraSourceConnector();
+    connector.initialize(new Context());
+    connector.start(Map.of("name", "s", "topic.prefix", "p", "defradb.url", "http://127.0.0.1:1"));
+    try {
+      assertThatThrownBy(() -> connector.taskConfigs(1)).isInstanceOf(RetriableException.class);
     } finally {
       connector.stop();
     }

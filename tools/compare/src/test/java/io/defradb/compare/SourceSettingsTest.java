@@ -10,17 +10,17 @@ import io.defradb.client.DefraClient;
 import io.defradb.compare.Pipeline.Outcome;
 import io.defradb.compare.TestCopy.Kind;
 import io.defradb.connect.source.DefraSourceConnector;
+import io.defradb.connect.source.transform.OutboxRouter;
 import io.defradb.junit.NodeExtension;
 import io.defradb.testing.FreePorts;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.data.Struct;
-import org.apache.kafka.connect.source.SourceConnectorContext;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -325,27 +325,7 @@ class SourceSettingsTest {
             "b",
             "defradb.group.b.url",
             "http://127.0.0.1:" + closed);
-    var connector = new DefraSourceConnector();
-    connector.initialize(
-        new SourceConnectorContext() {
-          @Override
-          public OffsetStorageReader offsetStorageReader() {
-            throw new UnsupportedOperationException();
-          }
-
-          @Override
-          public void requestTaskReconfiguration() {}
-
-          @Override
-          public PluginMetrics pluginMetrics() {
-            return null;
-          }
-
-          @Override
-          public void raiseError(Exception failure) {
-            throw new AssertionError(failure);
-          }
-        });
+    DefraSourceConnector connector = TestSource.newConnector();
 
     assertThat(connector.validate(settings).configValues())
         .allMatch(it -> it.errorMessages().isEmpty());
@@ -354,6 +334,50 @@ class SourceSettingsTest {
       assertThat(connector.taskConfigs(2)).hasSize(2);
     } finally {
       connector.stop();
+    }
+  }
+
+  @Test
+  void givenAnOutboxWithMessages_thenItsSnapshotHasThemInOrderAndLaterMessagesFollow()
+      throws Exception {
+    DefraClient node = withUsers();
+    List<String> written = new ArrayList<>();
+    for (int i = 0; i < 12; i++) {
+      written.add(create(node, "message " + i));
+    }
+    String[] settings = {
+      "transforms", "o", "transforms.o.type", OutboxRouter.class.getName(), "max.batch.size", "5"
+    };
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder, settings)) {
+      List<SourceRecord> records = pipeline.take(1);
+      assertThat(records).as("one batch, which is one transaction").hasSize(12);
+      written.add(create(node, "later"));
+      records.addAll(pipeline.take(1));
+
+      assertThat(records).map(it -> ((Struct) it.key()).getString("docID")).isEqualTo(written);
+    }
+  }
+
+  @Test
+  void givenASignalWithAConditionForAnotherGroup_thenEachGroupReadsItsCollections()
+      throws Exception {
+    String north = create(withUsers(), "north");
+    other.client().addSchema("type Pump { n: Int }");
+    String[] settings = {
+      "collection.include.list", "User|Pump",
+      "defradb.groups", "b",
+      "defradb.group.b.url", other.url().toString()
+    };
+    try (var pipeline = new Pipeline(hub, Kind.CATALOG, folder, settings)) {
+      pipeline.take(1);
+      Files.writeString(
+          pipeline.signals,
+          """
+          {"id": "1", "type": "execute-snapshot", "data": {"additional-conditions": \
+          [{"data-collection": "Pump", "filter": {"n": {"_gt": 1}}}]}}
+          """);
+
+      assertThat(pipeline.take(1)).anyMatch(Pipeline.of(north));
     }
   }
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.kafka.common.metrics.PluginMetrics;
+import org.apache.kafka.connect.source.SourceConnectorContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTaskContext;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
@@ -18,7 +19,7 @@ final class TestSource implements SourceTaskContext, OffsetStorageReader, AutoCl
   private final Map<String, String> config;
 
   TestSource(Map<String, String> connectorConfig) {
-    var connector = new DefraSourceConnector();
+    DefraSourceConnector connector = newConnector();
     connector.start(connectorConfig);
     config = connector.taskConfigs(1).get(0);
     connector.stop();
@@ -66,5 +67,30 @@ final class TestSource implements SourceTaskContext, OffsetStorageReader, AutoCl
   @Override
   public void close() {
     task.stop();
+  }
+
+  static DefraSourceConnector newConnector() {
+    var connector = new DefraSourceConnector();
+    connector.initialize(
+        new SourceConnectorContext() {
+          @Override
+          public OffsetStorageReader offsetStorageReader() {
+            throw new UnsupportedOperationException();
+          }
+
+          @Override
+          public void requestTaskReconfiguration() {}
+
+          @Override
+          public PluginMetrics pluginMetrics() {
+            return null;
+          }
+
+          @Override
+          public void raiseError(Exception failure) {
+            throw new AssertionError(failure);
+          }
+        });
+    return connector;
   }
 }

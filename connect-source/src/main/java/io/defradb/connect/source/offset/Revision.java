@@ -33,6 +33,11 @@ public record Revision(String removals, String values, String fields, boolean is
     return names.map(Revision::digest).sorted().collect(Collectors.joining("."));
   }
 
+  /** Returns whether {@link #digests} have a name, or are unknown. */
+  public static boolean mayInclude(String digests, String name) {
+    return digests.isEmpty() || List.of(digests.split("\\.")).contains(digest(name));
+  }
+
   private static String digest(String name) {
     var checksum = new CRC32();
     checksum.update(name.getBytes(StandardCharsets.UTF_8));

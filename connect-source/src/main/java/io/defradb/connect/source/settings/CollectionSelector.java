@@ -23,7 +23,8 @@ public record CollectionSelector(List<String> included, List<String> excluded) {
     return !included.isEmpty() && included.stream().allMatch(CollectionSelector::isName);
   }
 
-  private static boolean isName(String text) {
+  /** Returns whether a text is the name of a collection, and not an expression. */
+  public static boolean isName(String text) {
     return NAME.matcher(text).matches();
   }
 

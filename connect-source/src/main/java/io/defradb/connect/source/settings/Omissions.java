@@ -15,6 +15,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 
@@ -43,6 +44,10 @@ public final class Omissions {
   private static final Set<String> KEY_PRESERVING_TRANSFORMS =
       Set.of(EXTRACT, INSERT_HEADER, REGEX_ROUTER, OWN + "VerifyCommit");
 
+  /** Kafka's transforms that fail at a record without the configured field. */
+  private static final Pattern FIELD_READERS =
+      Pattern.compile("org\\.apache\\.kafka\\.connect\\.transforms\\.(ExtractField.*|ValueToKey)");
+
   private final ChangeFilter filter;
   private final EventFormat format;
   private final String snapshotFilters;
@@ -51,6 +56,8 @@ public final class Omissions {
   private final String ofAllErasures;
   private final String addressing;
   private final String changingTransform;
+  private final String heartbeatRejection;
+  private final boolean hasOutbox;
   private final boolean mayMixTopics;
   private final boolean dropsMarkers;
   private final boolean emptiesNullLists;
@@ -74,6 +81,16 @@ public final class Omissions {
                     !LOSSLESS_TRANSFORMS.contains(type) || deleteMode(given, key).equals("drop")));
     this.changingTransform =
         firstTransform(given, (type, key) -> !LOSSLESS_TRANSFORMS.contains(type));
+    this.heartbeatRejection =
+        value(given, TOLERANCE).equalsIgnoreCase("all")
+            ? ""
+            : firstTransform(
+                given,
+                (type, key) ->
+                    FIELD_READERS.matcher(type).matches()
+                        && value(given, key + ".predicate").isEmpty());
+    this.hasOutbox =
+        !firstTransform(given, (type, key) -> type.matches(".*(Outbox|Event)Router")).isEmpty();
     this.dropsMarkers =
         !firstTransform(
                 given, (type, key) -> MODES_WITHOUT_MARKERS.contains(deleteMode(given, key)))
@@ -165,6 +182,16 @@ public final class Omissions {
   /** Returns whether a transform may spread a collection over topics, or join it with others. */
   public boolean mayMixTopics() {
     return mayMixTopics;
+  }
+
+  /** Returns the setting of a transform that fails at a heartbeat; empty if none is known to. */
+  public String heartbeatRejection() {
+    return heartbeatRejection;
+  }
+
+  /** Returns whether a transform turns documents into the messages of an outbox. */
+  public boolean hasOutbox() {
+    return hasOutbox;
   }
 
   /** Returns whether a transform drops the markers of repeated snapshots. */

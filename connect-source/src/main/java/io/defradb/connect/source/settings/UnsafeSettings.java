@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.slf4j.Logger;
@@ -41,6 +41,31 @@ public final class UnsafeSettings {
     if (reordersOutbox()) {
       ConfigErrors.add(config, SourceConfigDef.SHARDS, OUTBOX_ORDER);
     }
+    boolean hasHubs =
+        HubGroups.of(given).values().stream()
+            .anyMatch(it -> SourceSettings.of(it).node().hasHubs());
+    if (hasHubs || !settings.heartbeat().isZero()) {
+      findHeartbeatFault(settings)
+          .ifPresent(
+              fault ->
+                  ConfigErrors.add(
+                      config,
+                      "transforms",
+                      (hasHubs
+                              ? "must pass the heartbeats of a switch of hubs: "
+                              : "must pass heartbeats: ")
+                          + fault));
+    }
+  }
+
+  /** Returns which transform fails at a heartbeat, and the remedy. */
+  public static Optional<String> findHeartbeatFault(SourceSettings settings) {
+    return Optional.of(settings.omissions().heartbeatRejection())
+        .filter(transform -> !transform.isEmpty())
+        .map(
+            transform ->
+                "%s needs a field that heartbeats lack. Give it a negated predicate TopicNameMatches for %s"
+                    .formatted(transform, settings.topics().heartbeatTopic()));
   }
 
   /** Throws ConnectException for the first unsafe setting of a task. */
@@ -57,10 +82,7 @@ public final class UnsafeSettings {
   }
 
   private boolean reordersOutbox() {
-    return settings.shards() > 1
-        && Stream.of(setting("transforms").split(",", -1))
-            .map(alias -> setting("transforms." + alias.strip() + ".type"))
-            .anyMatch(type -> type.endsWith("OutboxRouter") || type.endsWith("EventRouter"));
+    return settings.shards() > 1 && settings.omissions().hasOutbox();
   }
 
   private void find(List<String> collections, BiConsumer<String, String> errors) {

@@ -37,6 +37,9 @@ public final class PartitionSnapshot implements PartitionRead {
   private boolean isBegun;
   private boolean isEnded;
 
+  /** Whether no DocID describes the progress, so that one batch must have all documents. */
+  private boolean isSorted;
+
   /**
    * @param markers {@code null} if the snapshot is not marked
    * @param canBeComplete whether neither the settings nor the node omit documents
@@ -86,7 +89,7 @@ public final class PartitionSnapshot implements PartitionRead {
     try {
       SnapshotStream<Struct> running = open(records);
       long bytes = 0;
-      while (records.size() < max && bytes < bytesMax && !isEnded) {
+      while ((isSorted || (records.size() < max && bytes < bytesMax)) && !isEnded) {
         Change<Struct> line = ahead;
         ahead = line == null ? null : next();
         bytes += lines.takeBytes();
@@ -108,7 +111,7 @@ public final class PartitionSnapshot implements PartitionRead {
   private void report(Change<Struct> line, long asOf, List<SourceRecord> records) {
     boolean isLast = ahead == null;
     String place = isLast ? "last" : isBegun ? "true" : "first";
-    String read = line.op() == Op.DELETE ? lastDocId : line.docId();
+    String read = isSorted || line.op() == Op.DELETE ? lastDocId : line.docId();
     SourceOffset after = isLast && mark == null ? end() : at(read); // otherwise the marker ends it
     mapper.read(sourcePartition(), line, place, asOf, at(lastDocId), after, records);
     lastDocId = read; // set last, so that a line that cannot be converted yet is read again
@@ -148,6 +151,7 @@ public final class PartitionSnapshot implements PartitionRead {
       mark = begun;
       records.add(markers.begin(sourcePartition(), begun, at(lastDocId)));
     }
+    isSorted = lastDocId.isEmpty() && lines.sortOutbox();
     ahead = next();
     return opened;
   }

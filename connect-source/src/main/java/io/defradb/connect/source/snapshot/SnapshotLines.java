@@ -13,6 +13,10 @@ import io.defradb.connect.source.settings.ChangeFilter;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,6 +34,8 @@ public final class SnapshotLines {
   public static final long ERASURES_ONLY = Long.MAX_VALUE - 1;
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotLines.class);
+  private static final int SORTED_MAX = 10_000;
+  private static final long SORTED_BYTES_MAX = 16 << 20;
 
   private final DefraClient client;
   private final MeasuredRows rows;
@@ -40,6 +46,7 @@ public final class SnapshotLines {
   /** The collection's ID; empty until it is found, because the collection may be missing. */
   private String collectionId = "";
 
+  private final Deque<Change<Struct>> ahead = new ArrayDeque<>();
   private boolean hasWarned;
   private Supplier<@Nullable Change<Struct>> current = () -> null;
 
@@ -91,14 +98,41 @@ public final class SnapshotLines {
           opened.feedId());
     }
     current = new MovedDocuments(settings).current(opened, rows);
+    ahead.clear();
     return opened;
+  }
+
+  /**
+   * Puts the documents of an outbox in the order in which they were written, if they fit in memory.
+   * Returns whether they are now in that order, instead of the order of their DocIDs.
+   */
+  boolean sortOutbox() {
+    if (!settings.omissions().hasOutbox()) {
+      return false;
+    }
+    List<Change<Struct>> lines = new ArrayList<>();
+    for (Change<Struct> line = current.get(); line != null; line = current.get()) {
+      lines.add(line);
+      if (lines.size() > SORTED_MAX || rows.bytes() > SORTED_BYTES_MAX) {
+        ahead.addAll(lines);
+        return false;
+      }
+    }
+    lines.sort(Comparator.comparingLong(it -> it.op() == Change.Op.DELETE ? 0 : it.seq()));
+    ahead.addAll(lines);
+    current = () -> null;
+    return true;
+  }
+
+  private @Nullable Change<Struct> read() {
+    return ahead.isEmpty() ? current.get() : ahead.remove();
   }
 
   /** Returns the next line that the settings and {@code isWanted} select; {@code null} = none. */
   @Nullable Change<Struct> next(Predicate<String> isWanted) {
-    Change<Struct> line = current.get();
+    Change<Struct> line = read();
     while (line != null && !isSelected(line, isWanted)) {
-      line = current.get();
+      line = read();
     }
     return line;
   }

@@ -43,6 +43,8 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
 
   private OutboxSettings settings = OutboxSettings.of(Map.of());
   private boolean hasWarnedOfSnapshot;
+  private String lastReadOrigin = "";
+  private long lastReadSeq;
   private DocumentTopics topics = new DocumentTopics(true);
 
   @Override
@@ -74,9 +76,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
     return switch (envelope.text("op")) {
       case "c", "r" -> {
         if (envelope.text("op").equals("r") && !hasWarnedOfSnapshot) {
-          hasWarnedOfSnapshot = true;
-          LOG.warn(
-              "A snapshot sends outbox messages in no particular order. Create the connector before the first message, or with snapshot.mode=since");
+          checkSnapshot(record, envelope.part("source"));
         }
         requireWhole(record, docId);
         Object document = envelope.get("after");
@@ -89,6 +89,25 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
         yield null;
       }
     };
+  }
+
+  /** Warns of a snapshot that is repeated, or too large for the source to sort. */
+  private void checkSnapshot(R record, @Nullable RecordValueAccessor source) {
+    if (source == null || !(source.get("seq") instanceof Number seq)) {
+      return;
+    }
+    String origin = record.topic() + source.text("feedId");
+    if (record.headers().lastWithName("defradb.snapshot") != null
+        || source.text("snapshot").equals("incremental")) {
+      hasWarnedOfSnapshot = true;
+      LOG.warn("A further snapshot can repeat outbox messages. Their header id stays the same");
+    } else if (origin.equals(lastReadOrigin) && seq.longValue() < lastReadSeq) {
+      hasWarnedOfSnapshot = true;
+      LOG.warn(
+          "A large snapshot sends outbox messages in no particular order. snapshot.mode=since keeps their order");
+    }
+    lastReadOrigin = origin;
+    lastReadSeq = seq.longValue();
   }
 
   private void refuse(@Nullable String docId) {

@@ -101,6 +101,21 @@ class SourceViewTest extends SourceOnNode {
   }
 
   @Test
+  void givenAnExcludedFieldOfAnotherCollection_whenThisCollectionGetsIt_thenNothingWarns() {
+    publish("n: Int", "", 1);
+
+    source.reconfigure(Map.of("field.exclude.list", "wage"));
+    create(2);
+    awaitColumn("n", "1", "2");
+    addSchema("extend type $T { wage: Int }");
+    source.kill();
+    create(3);
+    awaitColumn("n", "1", "2", "3");
+
+    assertThat(hasWarned("field lists or masks")).isFalse();
+  }
+
+  @Test
   void givenAProtectedCollection_whenRightsOrTheIdentityChangeUnseen_thenTheCopyFollows()
       throws InterruptedException {
     String key = "11".repeat(32);
