@@ -24,6 +24,7 @@ class HubFailoverSystemTest {
       groups: {%s}
       schema: "type Visit { id: String name: String visits: Int @crdt(type: pncounter) }"
       """;
+  private static final String TWO_GROUPS = YAML.formatted("south", "south: {site: south}");
   private static final int KEYS = 10;
 
   private final Map<String, String> names = new TreeMap<>();
@@ -34,7 +35,7 @@ class HubFailoverSystemTest {
       throws Exception {
     TestCluster cluster = TestCluster.open();
     try (OwnNode a = OwnNode.start(cluster);
-        OwnNode b = OwnNode.start(cluster, "--join", createFleet(a));
+        OwnNode b = OwnNode.start(cluster, "--join", a.createFleet(TWO_GROUPS, "b"));
         Topic input = Topic.create(cluster, TestCluster.fresh("visits"), 2)) {
 
       Map<String, String> hubs =
@@ -49,7 +50,7 @@ class HubFailoverSystemTest {
           "/p2p/replicators",
           ("{\"Info\":" + b.client.call("GET", "/p2p/info", null) + "}")
               .getBytes(StandardCharsets.UTF_8));
-      post(a, "/fleet/apply", YAML.formatted("default", ""));
+      a.post("/fleet/apply", YAML.formatted("default", ""));
 
       // Both connectors begin with one node, and get the second hub later.
       String sink =
@@ -110,16 +111,6 @@ class HubFailoverSystemTest {
             .doesNotHaveDuplicates();
       }
     }
-  }
-
-  /** Creates a fleet whose hubs are in different groups, and returns the second hub's token. */
-  private static String createFleet(OwnNode hub) throws InterruptedException {
-    post(hub, "/fleet/apply", YAML.formatted("south", "south: {site: south}"));
-    return post(hub, "/fleet/invite", "{\"name\":\"b\",\"role\":\"hub\"}").path("token").asText();
-  }
-
-  private static JsonNode post(OwnNode hub, String path, String body) throws InterruptedException {
-    return hub.client.call("POST", path, body.getBytes(StandardCharsets.UTF_8));
   }
 
   private void write(Topic topic, String name, int records) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.defradb.client.DefraClient;
+import io.defradb.connect.sink.DefraSinkConnector;
 import io.defradb.connect.source.DefraSourceConnector;
 import java.time.Duration;
 import java.util.List;
@@ -11,10 +12,18 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One source connector that reads several hub groups. */
+/** The connectors with several groups of hubs. */
 @Tag("long")
 class HubGroupsSystemTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
+  private static final String YAML =
+      """
+      name: plants
+      hubs: [{name: a, group: north}, {name: b, group: south}]
+      groups: {north: {site: north}, south: {site: south}}
+      schema: "type Order { id: String @key site: String }"
+      flows: [{collection: Order, direction: down, filter: 'site = ${label.site}'}]
+      """;
 
   @Test
   @Proves(of = DefraSourceConnector.class, value = "defradb.groups")
@@ -51,6 +60,53 @@ class HubGroupsSystemTest {
             .containsExactlyInAnyOrder("first", "north", "second", "third", "further north");
       }
     }
+  }
+
+  @Test
+  @Proves(of = DefraSinkConnector.class, value = "defradb.skip.other.groups")
+  @Proves(of = DefraSourceConnector.class, value = "include.group")
+  void givenOneTopicForTwoGroups_whenEachHasASink_thenARecordReturnsOnlyFromItsGroup()
+      throws Exception {
+    TestCluster cluster = TestCluster.open();
+    try (OwnNode north = OwnNode.start(cluster);
+        OwnNode south = OwnNode.start(cluster, "--join", north.createFleet(YAML, "b"));
+        Topic orders = Topic.create(cluster, TestCluster.fresh("orders"), 1)) {
+      await().atMost(PATIENCE).ignoreExceptions().until(() -> hasOrders(south));
+      for (OwnNode hub : List.of(north, south)) {
+        cluster.addSink(
+            orders.name(),
+            "Order",
+            Map.of("defradb.url", hub.url, "defradb.skip.other.groups", "true"));
+      }
+      String source =
+          cluster.addSource(
+              "Order",
+              Map.of(
+                  "defradb.groups", "north,south",
+                  "defradb.group.north.url", north.url,
+                  "defradb.group.south.url", south.url,
+                  "include.group", "true"));
+      // No group names the last site, so both store its record, after they have read the others.
+      for (String site : List.of("north", "south", "west")) {
+        orders.write("{\"id\":\"" + site + "\"}", "{\"site\":\"" + site + "\"}");
+      }
+      orders.flush();
+
+      try (Topic events = new Topic(cluster, source + ".Order")) {
+        assertThat(events.read(4, PATIENCE))
+            .map(it -> it.after().path("site").asText() + " at " + group(it))
+            .containsExactlyInAnyOrder(
+                "north at north", "south at south", "west at north", "west at south");
+      }
+    }
+  }
+
+  private static boolean hasOrders(OwnNode hub) throws InterruptedException {
+    return hub.client.call("GET", "/collections", null).toString().contains("Order");
+  }
+
+  private static String group(Topic.Event event) {
+    return event.value().at("/source/group").asText();
   }
 
   private static void create(DefraClient node, String collection, String name)

@@ -54,7 +54,18 @@ final class OwnNode implements AutoCloseable {
   void replicateTo(OwnNode other, String collection) throws InterruptedException {
     String info = other.client.call("GET", "/p2p/info", null).toString();
     String body = "{\"Info\":" + info + ",\"Collections\":[\"" + collection + "\"]}";
-    client.call("POST", "/p2p/replicators", body.getBytes(StandardCharsets.UTF_8));
+    post("/p2p/replicators", body);
+  }
+
+  /** Creates a fleet from its file, and returns the token with which another hub joins. */
+  String createFleet(String yaml, String otherHub) throws InterruptedException {
+    post("/fleet/apply", yaml);
+    String invitation = "{\"name\":\"" + otherHub + "\",\"role\":\"hub\"}";
+    return post("/fleet/invite", invitation).path("token").asText();
+  }
+
+  JsonNode post(String path, String body) throws InterruptedException {
+    return client.call("POST", path, body.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns the given fields of a collection's documents. */

@@ -145,13 +145,15 @@ final class TestCluster {
             Map.of(
                 "connector.class", "io.defradb.connect.source.DefraSourceConnector",
                 "tasks.max", "1",
-                "defradb.url", settings.nodeUrl(),
                 "topic.prefix", name,
                 "collection.include.list", collection,
                 "tombstones.on.delete", "false",
                 "exactly.once.support", "required",
                 "topic.creation.default.partitions", "1",
                 "topic.creation.default.replication.factor", "1"));
+    if (!more.containsKey("defradb.groups")) {
+      config.put("defradb.url", settings.nodeUrl());
+    }
     config.putAll(more);
     connect.put(name, config);
     return name;
