@@ -16,9 +16,11 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.data.Timestamp;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A column keeps one encoding, and the remedies for a record that does not fit it work. */
+@Tag("slow")
 class EncodingsTest extends LakeFixture {
   private static final Form HEX = new Form(Schema.STRING_SCHEMA, "d35db7", null);
   private static final Form BYTES = new Form(Schema.BYTES_SCHEMA, new byte[] {-45, 93, -73}, null);

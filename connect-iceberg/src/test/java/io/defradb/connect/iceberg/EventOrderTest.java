@@ -11,10 +11,12 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.apache.iceberg.StatisticsFile;
 import org.apache.kafka.connect.data.Struct;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** An older event never replaces a newer state, in whichever order the table reads them. */
+@Tag("slow")
 class EventOrderTest extends LakeFixture {
   @Test
   void givenRepeatedEvents_whenALaterCommitHasThem_thenNoRowGoesBack() throws Exception {

@@ -3,9 +3,11 @@ package io.defradb.connect.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Continues a topic with the feed of a node that never had the table's documents. */
+@Tag("slow")
 class NewFeedTest extends LakeFixture {
   private static final String KEEP = "iceberg.tables.keep-former-feeds";
   private static final String REPLACING = "iceberg.tables.replacing-feeds";

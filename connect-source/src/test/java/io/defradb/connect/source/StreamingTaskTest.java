@@ -33,11 +33,13 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.TransactionContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A task that streams from a simulated node, whose log is at position 9 at the start. */
+@Tag("slow")
 class StreamingTaskTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final String MARKER = "bae-00000000-0000-5000-8000-000000000000";

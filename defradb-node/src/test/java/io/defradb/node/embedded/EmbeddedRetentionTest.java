@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bounds an embedded database whose keeper is a node. */
+@Tag("slow")
 class EmbeddedRetentionTest {
   @TempDir Path root;
   private EmbeddedDatabase device;

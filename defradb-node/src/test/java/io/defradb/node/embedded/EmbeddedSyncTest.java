@@ -25,10 +25,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Syncs embedded databases with a node over a socket. */
+@Tag("slow")
 class EmbeddedSyncTest {
   private static final String NORTH = "{\"site\": {\"_eq\": \"north\"}}";
 

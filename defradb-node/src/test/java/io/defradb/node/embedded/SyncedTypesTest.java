@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Syncs an embedded database with a node whose type has grown in steps. */
+@Tag("slow")
 class SyncedTypesTest {
   @TempDir Path root;
   private SyncHub hub;

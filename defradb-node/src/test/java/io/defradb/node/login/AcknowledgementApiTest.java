@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.http.audit.AuditSettings.Level;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Shows and acknowledges a loss over HTTP. */
+@Tag("slow")
 class AcknowledgementApiTest {
   private static final String ABSENT_PEER = "12D3KooWFBy97T9BKz1mQ5BLoHSuroKvarQP8348Zgw1DGnh7x7c";
 

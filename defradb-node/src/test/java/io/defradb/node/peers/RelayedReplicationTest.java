@@ -13,10 +13,12 @@ import io.defradb.node.testing.TestNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes of which one cannot be dialled, so that they need a relay. */
+@Tag("slow")
 class RelayedReplicationTest {
   private static final String SCHEMA = "type Note { text: String }";
   private static final Duration PATIENCE = Duration.ofMinutes(3);

@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * A partition has every document and change that a model assigns to it. {@code -Dslices.seeds} runs
  * more seeds.
  */
+@Tag("slow")
 class SlicesTest {
   private static final int SITES = 20;
 

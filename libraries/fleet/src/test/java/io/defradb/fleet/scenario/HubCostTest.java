@@ -101,6 +101,7 @@ class HubCostTest {
   }
 
   @Test
+  @Tag("slow")
   void givenMoreDevices_whenOneWritesReadings_thenTheOthersAreNotWoken() {
     SimulatedMember north = join("north");
     readsOfReadings(north); // a short log has no indexes
@@ -132,6 +133,7 @@ class HubCostTest {
   }
 
   @Test
+  @Tag("slow")
   void givenManyOfflineWritesToOneDocument_thenAReportDoesNotReadThemAgain() {
     SimulatedMember north = join("north");
     fleet.run(Duration.ofSeconds(10));

@@ -10,11 +10,13 @@ import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * One hub of a simulated fleet lacks a commit, a description or a report that the other hub has.
  */
+@Tag("slow")
 class LaggingHubTest {
   private static final String YAML =
       """

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A hub moves a document out of a device's flow after the device has evicted it. */
+@Tag("slow")
 class MissedDeparturesTest {
   private static final String YAML =
       """

@@ -20,11 +20,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The status of a device after a hub has truncated, dropped or deleted what it had delivered. */
+@Tag("slow")
 class RemovalAtHubTest {
   private static final String TWO_HUBS =
       """

@@ -11,11 +11,13 @@ import io.defradb.schema.rule.SchemaValidator;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Large texts are processed quickly. {@code FuzzTest} covers generated ones. */
+@Tag("slow")
 class HostileSdlPropertyTest {
   private final NewCollections collections =
       new NewCollections(new SchemaValidator(PolicyCheck.NONE));

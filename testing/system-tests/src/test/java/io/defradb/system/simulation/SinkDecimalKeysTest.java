@@ -17,12 +17,14 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Keys and foreign keys that are decimals find their documents by value. */
+@Tag("slow")
 class SinkDecimalKeysTest extends SharedNode {
   private static final String CREATING =
       "auto.create=true;schema.evolution=basic;delete.enabled=true";

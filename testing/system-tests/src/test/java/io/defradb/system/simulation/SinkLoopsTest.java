@@ -22,11 +22,13 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.SimpleHeaderConverter;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A sink ignores the records of its own collection's source, but not those derived from them. */
+@Tag("slow")
 class SinkLoopsTest extends SharedNode {
   private static final String SINK = "collection.name.format=$T;delete.enabled=true";
 

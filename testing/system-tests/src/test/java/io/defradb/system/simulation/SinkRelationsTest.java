@@ -6,11 +6,13 @@ import static org.apache.kafka.connect.data.Schema.OPTIONAL_INT32_SCHEMA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sink creates the relations of its settings, and keeps the values of foreign keys. */
+@Tag("slow")
 class SinkRelationsTest extends SharedNode {
   private static final String CREATING = "auto.create=true;delete.enabled=true";
 
