@@ -48,6 +48,13 @@ public sealed interface Slice {
    */
   record Amended(CollectionVersion collection) implements Slice {}
 
+  /**
+   * The documents of a collection in which a field was written after their creation, and which may
+   * so have left a partition. It has no log entries, because the partition has those that concern
+   * it.
+   */
+  record Moved(CollectionVersion collection, String field) implements Slice {}
+
   /** All log entries of a document, including entries that its commits do not link to. */
   record History(DocId docId) implements Slice {}
 }

@@ -24,7 +24,10 @@ public interface Slices {
       @Nullable DocId to,
       CommitReader.HeadVisitor visitor);
 
-  /** Has the indexes by sender and of some slices built, before a join or a failover needs them. */
+  /**
+   * Has the index of the log by sender and the indexes of some slices built, before a join or a
+   * failover needs them. The index of {@link Slice.Amended} also lists the documents by sender.
+   */
   void prepare(List<Slice> slices);
 
   /** Reads the log entries after {@code seq} up to {@code end} once, for many readers. */

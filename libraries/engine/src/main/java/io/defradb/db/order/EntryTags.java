@@ -70,25 +70,25 @@ final class EntryTags {
         ofSender(entry, collection, tags);
         if (!isCreation) {
           tags.accept(Tags.AMENDED);
+          entry.fields().forEach(name -> tags.accept(Tags.of(name)));
         }
       }
     }
   }
 
   private void ofSender(LogEntry entry, @Nullable CollectionVersion collection, IntConsumer tags) {
-    if (!(entry.origin() instanceof Origin.Remote remote)) {
-      return;
+    if (entry.origin() instanceof Origin.Remote remote) {
+      tags.accept(Tags.of(remote.peerId()));
+      Optional.ofNullable(entry.signer()).ifPresent(did -> tags.accept(Tags.of(did)));
     }
-    tags.accept(Tags.of(remote.peerId()));
-    Optional.ofNullable(entry.signer()).ifPresent(did -> tags.accept(Tags.of(did)));
     DocId docId = entry.docId();
     if (collection != null
-        && collection.policy() != null
         && docId != null
-        && entry.op() == LogEntry.Op.CREATE
-        && !transaction.access().isExternal()) {
+        && (entry.op() == LogEntry.Op.CREATE || entry.kind() == LogEntry.Kind.ACCESS)
+        && !transaction.access().isExternal()
+        && transaction.rights().governs(collection)) {
       RightsStore.Ownership ownership = transaction.rights().ownership(collection, docId);
-      if (ownership != null) {
+      if (ownership != null && !ownership.creator().isEmpty()) {
         tags.accept(Tags.of(ownership.creator()));
       }
     }
@@ -96,7 +96,8 @@ final class EntryTags {
 
   /**
    * Names the values before and after the entry. A write that has lost a conflict is in neither. A
-   * deletion also concerns the partitions that the document has left, where copies remain.
+   * deletion or a change of rights also concerns the partitions that the document has left, where
+   * copies remain.
    */
   private void ofValues(CollectionVersion collection, int field, LogEntry entry, IntConsumer tags) {
     DocId docId = entry.docId();
@@ -114,8 +115,10 @@ final class EntryTags {
     LogImage image = isChange ? log.image(entry.seq()).orElse(null) : null;
     Bytes before = value(image == null ? null : image.changed(), name);
     Bytes after = value(image == null ? null : image.after(), name);
+    boolean concernsCopies =
+        isChange ? entry.op() == LogEntry.Op.DELETE : entry.kind() == LogEntry.Kind.ACCESS;
     if ((isChange && image == null)
-        || (isChange && entry.op() == LogEntry.Op.DELETE && isRewritten(docId, name))
+        || (concernsCopies && isRewritten(docId, name))
         || (isWritten
             && (entry.isDeleted()
                 || entry.conflicts().stream().anyMatch(it -> it.field().equals(name))))) {

@@ -60,6 +60,9 @@ public final class StoreSlices implements Slices {
       return List.of(
           new LogOrder.Search(LogOrder.ORIGINS, List.of(Tags.of(history.docId().text()))));
     }
+    if (slice instanceof Slice.Moved) {
+      return List.of(new LogOrder.Search(LogOrder.ORIGINS, List.of()));
+    }
     if (slice instanceof Slice.Amended amended) {
       return ofCollection(Tags.ofRights(amended.collection().collectionId()));
     }
@@ -140,13 +143,17 @@ public final class StoreSlices implements Slices {
   public void prepare(List<Slice> slices) {
     if (newest >= orders.limits().logMin()) {
       orders.requested(overlay.snapshot(), LogOrder.ORIGINS);
-      slices.stream()
-          .flatMap(it -> searches(it).stream())
-          .map(LogOrder.Search::order)
-          .filter(it -> it.collection() != null)
-          .flatMap(it -> Stream.<Order>of(it, documentsBy(it)))
-          .forEach(it -> orders.requested(overlay.snapshot(), it));
+      slices.stream().flatMap(this::orders).forEach(it -> orders.requested(overlay.snapshot(), it));
     }
+  }
+
+  private Stream<Order> orders(Slice slice) {
+    return slice instanceof Slice.Amended amended
+        ? Stream.of(LogOrder.ofSentDocuments(transaction.catalog(), amended.collection()))
+        : searches(slice).stream()
+            .map(LogOrder.Search::order)
+            .filter(it -> it.collection() != null)
+            .flatMap(it -> Stream.of(it, documentsBy(it)));
   }
 
   private static Optional<List<RangeUnion.Range>> smallest(List<List<RangeUnion.Range>> options) {
@@ -199,8 +206,7 @@ public final class StoreSlices implements Slices {
       return Optional.empty();
     }
     if (!(slice instanceof Slice.Partition partition)) {
-      byte[] tag =
-          Tags.prefix(slice instanceof Slice.Sender sender ? Tags.of(sender.id()) : Tags.AMENDED);
+      byte[] tag = Tags.prefix(sentTag(slice));
       LogOrder order = LogOrder.ofSentDocuments(transaction.catalog(), collection);
       return documentOrders
           .computeIfAbsent(order.id(), any -> sentDocuments(order))
@@ -213,6 +219,13 @@ public final class StoreSlices implements Slices {
           .ifPresent(options::add);
     }
     return smallest(options);
+  }
+
+  private static int sentTag(Slice slice) {
+    if (slice instanceof Slice.Moved moved) {
+      return Tags.of(moved.field());
+    }
+    return slice instanceof Slice.Sender sender ? Tags.of(sender.id()) : Tags.AMENDED;
   }
 
   /** Returns a range for each value; empty if the order is not available. */

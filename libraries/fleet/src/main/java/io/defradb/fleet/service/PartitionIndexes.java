@@ -7,6 +7,7 @@ import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.Flow;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.replication.service.LinkServices;
+import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -30,16 +31,22 @@ final class PartitionIndexes {
         transaction
             .catalog()
             .activeByName(flow.collection())
-            .filter(any -> flow.kind() == Flow.Kind.DOWN)
-            .ifPresent(
-                it ->
-                    slices.add(
-                        new Slice.Partition(
-                            it,
-                            scopes.matching(transaction, it, flow.filter().sample()).required(),
-                            "")));
+            .ifPresent(it -> slices.addAll(slices(transaction, it, flow)));
       }
       transaction.slices().prepare(slices);
     }
+  }
+
+  /** Rights, and checks of a flow up without a partition, find the documents by their sender. */
+  private List<Slice> slices(Transaction transaction, CollectionVersion collection, Flow flow) {
+    var partition =
+        new Slice.Partition(
+            collection,
+            scopes.matching(transaction, collection, flow.filter().sample()).required(),
+            "");
+    return collection.policy() != null
+            || (flow.kind() != Flow.Kind.DOWN && partition.required().isEmpty())
+        ? List.of(partition, new Slice.Amended(collection))
+        : List.of(partition);
   }
 }

@@ -26,7 +26,7 @@ class HubCostTest {
       hubs: [{name: hub-a}, {name: hub-b}]
       schema: "type Note { id: Int @key site: String } type Event { id: Int @key site: String }"
       flows:
-        - {collection: Note, direction: both, filter: 'site = ${label.site}'}
+        - {collection: Note, direction: both, filter: 'site = ${label.site} and id >= 0'}
         - {collection: Event, direction: up}
       """;
 
@@ -95,6 +95,7 @@ class HubCostTest {
     write(second, "Note", "north");
     fleet.network.join("north", "hub-b");
     reads.put("failover", second.disk().countReads(() -> awaitNotes(north, 2)));
+    reads.put("first check at the other hub", second.disk().countReads(() -> check(north)));
 
     assertThat(reads)
         .allSatisfy((work, count) -> assertThat(count).as(work).isLessThan(FOREIGN / 2));

@@ -52,18 +52,15 @@ final class FleetRights extends PeerRights {
             slices(earlier)));
   }
 
-  /** Returns where the offered documents are. A document that has left a filter is amended. */
+  /** Returns where the documents are that the peer has created, or that a filter has matched. */
   private List<Slice> slices(List<String> earlier) {
-    List<Slice> slices =
-        new ArrayList<>(
-            List.of(new Slice.Amended(collection), new Slice.Sender(view.peer.toString())));
-    slices.addAll(view.slices(collection, List.of(view.isHub() ? Scope.WHOLE : view.scope(id))));
-    earlier.forEach(
-        it ->
-            slices.addAll(
-                view.slices(
-                    collection,
-                    List.of(view.views.scopes().matching(transaction, collection, it)))));
+    List<Scope> scopes = new ArrayList<>(List.of(view.isHub() ? Scope.WHOLE : view.scope(id)));
+    earlier.forEach(it -> scopes.add(view.views.scopes().matching(transaction, collection, it)));
+    List<Slice> slices = new ArrayList<>(List.of(new Slice.Sender(view.peer.toString())));
+    for (Scope scope : scopes) {
+      slices.addAll(view.slices(collection, List.of(scope)));
+      scope.required().keySet().forEach(field -> slices.add(new Slice.Moved(collection, field)));
+    }
     return slices;
   }
 
