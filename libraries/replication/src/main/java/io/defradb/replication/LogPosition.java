@@ -23,12 +23,16 @@ public final class LogPosition {
 
   /** Returns the number of a position's entry; 0 if this node was restored to before it. */
   public static long seq(Bytes position, LogReader log) {
-    long seq =
-        position.length() < Long.BYTES ? 0 : ByteBuffer.wrap(position.unsafeArray()).getLong();
+    long seq = claimedSeq(position);
     boolean isRemoved = seq > 0 && log.entry(seq).isEmpty();
     boolean isKnown =
         isRemoved ? wasInLog(seq, time(position), log) : after(seq, log).equals(position);
     return isKnown ? seq : 0;
+  }
+
+  /** Returns the number in a position, which may belong to another log. */
+  public static long claimedSeq(Bytes position) {
+    return position.length() < Long.BYTES ? 0 : ByteBuffer.wrap(position.unsafeArray()).getLong();
   }
 
   /** A position has no time if its entry was already removed when the position was made. */

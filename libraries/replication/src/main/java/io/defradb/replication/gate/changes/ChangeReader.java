@@ -102,7 +102,8 @@ public final class ChangeReader implements AutoCloseable {
     var unused =
         CompletableFuture.completedFuture(skippedSeq)
             .thenApplyAsync(
-                poll::read, poll.isListing() ? Workers.Lane.CATCH_UPS.of(workers) : workers)
+                poll::read,
+                poll.isCatchingUp(skippedSeq) ? Workers.Lane.CATCH_UPS.of(workers) : workers)
             .thenCompose(
                 result -> {
                   if (!result.pause().isZero()

@@ -2,7 +2,9 @@ package io.defradb.replication.gate.changes;
 
 /** Limits the work for one page, and its size. Not thread-safe. */
 final class PageBudget {
-  private int examinationsLeft = 10_000;
+  static final int EXAMINATIONS_MAX = 10_000;
+
+  private int examinationsLeft = EXAMINATIONS_MAX;
   private int headsLeft = PullRequest.DOCUMENTS_MAX;
   private int groupMax;
   private int groupHeads;

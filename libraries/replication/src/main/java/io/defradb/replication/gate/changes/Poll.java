@@ -97,10 +97,16 @@ final class Poll {
     }
   }
 
-  /** Returns whether the next page begins with existing documents. */
-  boolean isListing() {
+  /**
+   * Returns whether the next page begins with existing documents, or far back in the log. For
+   * {@code skippedSeq} see {@link #read}.
+   */
+  boolean isCatchingUp(long skippedSeq) {
     PullPosition last = PullPosition.decode(position);
-    return last == null || last.collection() < request.selections().size();
+    return last == null
+        || last.collection() < request.selections().size()
+        || reader.database().syncedSeq() - Math.max(skippedSeq, LogPosition.claimedSeq(last.log()))
+            > PageBudget.EXAMINATIONS_MAX;
   }
 
   private PeerId peer() {
