@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -202,6 +203,12 @@ public final class HttpCall {
   public void syncAtCommit(Transaction transaction) {
     transaction.markUrgent();
     transaction.afterCommit(transactions::sync);
+  }
+
+  /** Returns the result of background work, which fails as soon as nobody waits for it. */
+  public <T> CompletableFuture<T> cancellable(CompletableFuture<T> result) {
+    query.await(result);
+    return result;
   }
 
   private <T> T runCancellable(Transaction transaction, Function<Transaction, T> work) {

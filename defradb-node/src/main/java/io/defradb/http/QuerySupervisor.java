@@ -1,6 +1,7 @@
 package io.defradb.http;
 
 import io.defradb.db.Transaction;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Applies the server's limits to the queries and mutations of one HTTP request. */
@@ -16,6 +17,9 @@ public interface QuerySupervisor {
 
   /** Gives the text by which the log of slow queries describes the next work. */
   default void describe(Supplier<String> textWithoutValues) {}
+
+  /** Fails a result when the client disconnects, or an administrator cancels the request. */
+  default void await(CompletableFuture<?> result) {}
 
   /** Throws if an administrator has cancelled the request. */
   default void checkCancelled() {}

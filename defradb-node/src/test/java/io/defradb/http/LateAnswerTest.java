@@ -7,6 +7,7 @@ import io.defradb.error.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
 class LateAnswerTest {
@@ -44,6 +45,30 @@ class LateAnswerTest {
       RawClient.Response broken = client.exchange("GET", "/api/v0/unknown");
       assertThat(broken.status()).isEqualTo(500);
       assertThat(broken.body()).doesNotContain("secret");
+    }
+  }
+
+  @Test
+  void givenBackgroundWork_whenItsClientDisconnects_thenItIsCancelled() throws IOException {
+    var started = new CompletableFuture<Void>();
+    var work = new CompletableFuture<Response>();
+    Endpoint endpoint =
+        TestServer.endpoint(
+            TestServer.get("/late"),
+            call -> {
+              started.complete(null);
+              return new Response.Async(call.cancellable(work));
+            });
+    try (var server = new TestServer(endpoint)) {
+      try (RawClient client = server.connect()) {
+        client.request("GET", "/api/v0/late", "", "");
+        assertThat(started).succeedsWithin(Duration.ofSeconds(30));
+      }
+
+      assertThat(work)
+          .failsWithin(Duration.ofSeconds(30))
+          .withThrowableOfType(ExecutionException.class)
+          .withMessageContaining("the client has disconnected");
     }
   }
 

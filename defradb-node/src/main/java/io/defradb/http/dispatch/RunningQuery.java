@@ -8,6 +8,7 @@ import io.defradb.http.QuerySupervisor;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
   private volatile boolean isClientDisconnected;
   private volatile boolean isCancelled;
   private volatile boolean hasObeyedCancel;
+  private volatile @Nullable CompletableFuture<?> awaited;
   private @Nullable End end;
   private volatile boolean isRunning;
   private boolean hasTurn;
@@ -89,10 +91,26 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
   /** Cancels the query because its client has disconnected. */
   public void cancel() {
     isClientDisconnected = true;
+    endAwaited();
   }
 
   void cancelForAdministrator() {
     isCancelled = true;
+    endAwaited();
+  }
+
+  @Override
+  public void await(CompletableFuture<?> result) {
+    awaited = result;
+    endAwaited();
+  }
+
+  private void endAwaited() {
+    CompletableFuture<?> result = awaited;
+    if (result != null && !result.isDone() && (isClientDisconnected || isCancelled)) {
+      hasObeyedCancel = isCancelled;
+      result.completeExceptionally(failure(isCancelled ? End.CANCELLED : End.CLIENT_GONE));
+    }
   }
 
   /** Returns whether the cancellation by an administrator has aborted work. */
@@ -109,7 +127,7 @@ public final class RunningQuery implements QuerySupervisor, Runnable {
   }
 
   public boolean isRunning() {
-    return isRunning;
+    return isRunning || awaited != null;
   }
 
   /** Returns whether the query had to take turns. For the thread that ran it. */

@@ -73,7 +73,8 @@ final class CheckRoute {
                 .answers(RESULT),
             (fleet, call) ->
                 new Response.Async(
-                    fleet.check(request(call.bodyJson(REQUEST))).thenApply(CheckRoute::response))));
+                    call.cancellable(fleet.check(request(call.bodyJson(REQUEST))))
+                        .thenApply(CheckRoute::response))));
   }
 
   private static FleetCheck.Request request(JsonMembers body) {

@@ -68,7 +68,7 @@ public final class CheckRun {
                         request));
   }
 
-  /** Starts the comparisons. Cancelling the result starts no further ones. */
+  /** Starts the comparisons. No further comparison starts once the result is completed. */
   public CompletableFuture<FleetCheck> start() {
     var unused =
         runAll(plan.steps)
