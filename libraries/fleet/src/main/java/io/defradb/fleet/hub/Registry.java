@@ -11,9 +11,10 @@ import io.defradb.libp2p.peer.PeerId;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,8 +44,10 @@ public final class Registry {
   /** The roles and labels that devices have got since the last {@link #takeCertified}. */
   private final List<Certified> certified = new ArrayList<>();
 
-  /** The version of each record's last change, oldest first. */
-  private final Map<Key, Long> versions = new LinkedHashMap<>();
+  /** The version of each record's last change, and the records by that version. */
+  private final Map<Key, Long> versions = new HashMap<>();
+
+  private final NavigableMap<Long, Key> byVersion = new TreeMap<>();
 
   /** The devices whose last contact is not stored yet. */
   private final Set<PeerId> unsaved = new TreeSet<>();
@@ -211,9 +214,9 @@ public final class Registry {
   }
 
   private void advance(Key key) {
-    versions.remove(key);
     long next = version + 1;
-    versions.put(key, next);
+    Optional.ofNullable(versions.put(key, next)).ifPresent(byVersion::remove);
+    byVersion.put(next, key);
     version = next;
   }
 
@@ -242,16 +245,15 @@ public final class Registry {
   public synchronized Page changedAfter(long after, int max) {
     List<RegisteredDevice> changed = new ArrayList<>();
     List<MemberHistory> changedHistories = new ArrayList<>();
-    for (Map.Entry<Key, Long> entry : versions.entrySet()) {
-      if (entry.getValue() > after) {
-        if (entry.getKey().isHistory) {
-          history(entry.getKey().peer).ifPresent(changedHistories::add);
-        } else {
-          find(entry.getKey().peer).ifPresent(changed::add);
-        }
-        if (changed.size() + changedHistories.size() == max) {
-          return new Page(changed, changedHistories, entry.getValue());
-        }
+    for (Map.Entry<Long, Key> entry : byVersion.tailMap(after, false).entrySet()) {
+      Key key = entry.getValue();
+      if (key.isHistory) {
+        history(key.peer).ifPresent(changedHistories::add);
+      } else {
+        find(key.peer).ifPresent(changed::add);
+      }
+      if (changed.size() + changedHistories.size() == max) {
+        return new Page(changed, changedHistories, entry.getKey());
       }
     }
     return new Page(changed, changedHistories, version);
