@@ -74,6 +74,8 @@ public final class HttpServer implements AutoCloseable {
   /** The longest time that a large request waits for its memory. */
   private static final Duration MEMORY_WAIT_MAX = Duration.ofSeconds(20);
 
+  private static final Duration MEMORY_CHECK = Duration.ofSeconds(5);
+
   private final HttpSettings settings;
   private final ConnectionLimit limit;
   private final @Nullable TlsContext tls;
@@ -210,9 +212,9 @@ public final class HttpServer implements AutoCloseable {
         () -> served().httpApi().transactions().sweep());
     every(
         "Rejecting requests that wait for memory",
-        Duration.ofSeconds(1),
+        MEMORY_CHECK,
         Runnable::run,
-        () -> context.memory().refuseLate(MEMORY_WAIT_MAX));
+        () -> context.memory().refuseLate(MEMORY_WAIT_MAX.minus(MEMORY_CHECK)));
     if (tls != null) {
       every("Reloading the TLS certificate", settings.certificateCheck(), workers, tls::refresh);
     }

@@ -53,6 +53,11 @@ public interface Database extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns a number that changes with each commit, also of local records. Does not read. */
+  default long commitCount() {
+    return 0;
+  }
+
   /** Returns a sequence number up to which the log survives a power failure. It does not block. */
   default long syncedSeq() {
     return Long.MAX_VALUE;

@@ -13,6 +13,7 @@ import io.defradb.storage.sealed.KeyRotation;
 import io.defradb.storage.sealed.SealedStore;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackgroundWork implements Retention.Worker, AutoCloseable {
   private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Duration ROUND = SECOND.dividedBy(Retention.ROUNDS_PER_SECOND);
 
   final Retention retention;
   final Reclaimer reclaimer;
@@ -38,11 +40,13 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
       Feed feed,
       InstantSource clock,
       Retention.Filters filters,
-      TaskFailures failures) {
+      TaskFailures failures,
+      Runnable onLongRun) {
     this.store = store;
-    this.sorting = new BackgroundWorker("index-order", "Sorting indexes", failures);
-    this.retaining = new BackgroundWorker("retention", "Retention", failures);
-    this.reclaiming = new BackgroundWorker("reclaim", "Rewriting the store's files", failures);
+    this.sorting = new BackgroundWorker("index-order", "Sorting indexes", failures, onLongRun);
+    this.retaining = new BackgroundWorker("retention", "Retention", failures, onLongRun);
+    this.reclaiming =
+        new BackgroundWorker("reclaim", "Rewriting the store's files", failures, onLongRun);
     this.rotation =
         store instanceof SealedStore sealed ? new KeyRotation(sealed, StoreLocation.COLUMNS) : null;
     this.orders = new OrderMaintainer(database, store, OrderLimits.DEFAULT, sorting::requireOpen);
@@ -52,16 +56,21 @@ final class BackgroundWork implements Retention.Worker, AutoCloseable {
     orders.serve(database.orders(), () -> sorting.request(this::sort));
   }
 
-  void schedule(StoreMaintenance timer) {
-    timer.every(
+  void schedule(StoreMaintenance maintenance) {
+    maintenance.every(
         "Starting background work",
         SECOND,
         () -> {
           sorting.request(this::sort);
           reclaiming.request(this::rewrite);
         });
-    timer.every(
-        "Starting retention", SECOND.dividedBy(Retention.ROUNDS_PER_SECOND), retention::round);
+    maintenance.every(
+        "Starting retention",
+        ROUND,
+        () -> {
+          long rounds = maintenance.timer.isResting() ? StoreMaintenance.REST.dividedBy(ROUND) : 1;
+          LongStream.range(0, rounds).forEach(any -> retention.round());
+        });
   }
 
   /** Runs the work that compacts the store, which only one thread may do. */

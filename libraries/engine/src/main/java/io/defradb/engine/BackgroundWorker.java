@@ -18,14 +18,22 @@ final class BackgroundWorker implements AutoCloseable {
   private static final Logger LOG = Loggers.get("db");
   private static final long END_SECONDS = 10;
   private static final Duration BACKOFF = Duration.ofSeconds(30);
+  private static final Duration LONG_RUN = Duration.ofMillis(100);
 
   private final ExecutorService thread;
   private final String activity;
   private final TaskFailures failures;
+  private final Runnable onLongRun;
   private long resumeNanos = System.nanoTime();
 
-  /** {@code activity} is the name of the task in the log and in {@code failures}. */
-  BackgroundWorker(String threadName, String activity, TaskFailures failures) {
+  /**
+   * Creates a worker.
+   *
+   * @param activity the name of the task in the log and in {@code failures}
+   * @param onLongRun is called after a run that has found work, of which more may follow
+   */
+  BackgroundWorker(String threadName, String activity, TaskFailures failures, Runnable onLongRun) {
+    this.onLongRun = onLongRun;
     this.activity = activity;
     this.failures = failures;
     failures.register(activity);
@@ -50,7 +58,11 @@ final class BackgroundWorker implements AutoCloseable {
       return;
     }
     try {
+      long begin = System.nanoTime();
       work.run();
+      if (System.nanoTime() - begin > LONG_RUN.toNanos()) {
+        onLongRun.run();
+      }
     } catch (CancellationException closed) {
       LOG.debug("{} continues at the next start", activity);
     } catch (Throwable failure) {

@@ -49,6 +49,7 @@ public final class DatabaseEngine implements AutoCloseable {
   private final LensEngine lenses;
   private final StoreDatabase database;
   private final StoreMaintenance maintenance;
+  private final EventBus.Subscription changes;
   private final BackgroundWork background;
   private final MetadataCopy metadata;
   private final TaskFailures failures = new TaskFailures(Loggers.get("db"));
@@ -88,6 +89,7 @@ public final class DatabaseEngine implements AutoCloseable {
     }
     this.maintenance =
         StoreMaintenance.begin(store, database, feedState, clock, settings.afterLoad(), failures);
+    this.changes = events.subscribe(advanced -> maintenance.timer.noteActivity());
     this.background =
         new BackgroundWork(
             database,
@@ -95,7 +97,8 @@ public final class DatabaseEngine implements AutoCloseable {
             new Feed(database, feedState, events, clock),
             clock,
             settings.filters(),
-            failures);
+            failures,
+            maintenance.timer::noteActivity);
     background.schedule(maintenance);
     this.metadata = new MetadataCopy(files, settings.location().directory());
     maintenance.every("Copying the metadata", METADATA_CHECK, metadata::update);
@@ -244,6 +247,7 @@ public final class DatabaseEngine implements AutoCloseable {
     if (external != null) {
       external.close();
     }
+    changes.close();
     maintenance.close();
     background.close();
     database.close();

@@ -4,31 +4,25 @@ import io.defradb.db.feed.FeedState;
 import io.defradb.db.feed.ImageRetention;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.txn.StoreDatabase;
-import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
 import io.defradb.storage.KeyValueStore;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
 
 /**
  * Runs the database's periodic background tasks on one thread, such as deleting expired change feed
  * data and flushing the store after a burst of writes.
  */
 final class StoreMaintenance implements AutoCloseable {
-  private static final Logger LOG = Loggers.get("db");
+  static final Duration REST = Duration.ofSeconds(10);
+
   private static final Duration SWEEP = Duration.ofMinutes(5);
   private static final Duration QUIET = Duration.ofSeconds(2);
   private static final Duration NEW_FIELDS = Duration.ofSeconds(1);
   private static final Duration RECOVERY = Duration.ofSeconds(1);
-  private static final long END_SECONDS = 10;
 
+  final RestingTimer timer = new RestingTimer(Duration.ofMinutes(1), REST);
   private final TaskFailures failures;
-  private final ScheduledExecutorService thread =
-      new ScheduledThreadPoolExecutor(1, new DaemonThreads("upkeep"));
 
   private StoreMaintenance(TaskFailures failures) {
     this.failures = failures;
@@ -64,23 +58,17 @@ final class StoreMaintenance implements AutoCloseable {
     return maintenance;
   }
 
-  /** Runs a task after each pause, whether or not its last run has failed. */
-  @SuppressWarnings("FutureReturnValueIgnored") // it ends with its executor
+  /**
+   * Runs a task after each pause, whether or not its last run has failed. A minute after the last
+   * activity, pauses last at least {@link #REST}.
+   */
   void every(String name, Duration pause, Runnable task) {
-    thread.scheduleWithFixedDelay(
-        failures.guard(name, task), pause.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+    timer.every(pause, failures.guard(name, task));
   }
 
   /** Waits for the running task. */
   @Override
   public void close() {
-    thread.shutdown();
-    try {
-      if (!thread.awaitTermination(END_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("Store maintenance does not stop");
-      }
-    } catch (InterruptedException stop) {
-      Thread.currentThread().interrupt();
-    }
+    timer.close();
   }
 }

@@ -14,7 +14,7 @@ class BackgroundWorkerTest {
 
   private void runToItsEnd(Runnable work) throws InterruptedException {
     var started = new CountDownLatch(1);
-    try (var worker = new BackgroundWorker("test", "Sorting", failures)) {
+    try (var worker = new BackgroundWorker("test", "Sorting", failures, () -> {})) {
       worker.request(
           () -> {
             started.countDown();

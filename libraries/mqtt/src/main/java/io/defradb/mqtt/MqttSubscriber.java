@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -37,6 +38,7 @@ public final class MqttSubscriber implements MqttIntake {
   private static final Duration PAUSE_MIN = Duration.ofMillis(250);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(4);
   private static final Duration IDLE_PAUSE = Duration.ofSeconds(1);
+  private static final Duration SOURCE_WAIT = Duration.ofMinutes(1);
   private static final Duration STOP_WAIT = Duration.ofSeconds(2);
 
   /** A connection that ends sooner has not solved the last problem. */
@@ -49,6 +51,7 @@ public final class MqttSubscriber implements MqttIntake {
   private final MessageWriter writer;
   private final IntakeState state = new IntakeState();
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final Semaphore newSources = new Semaphore(0);
   private final Thread thread;
   private volatile Socket socket = new Socket(Proxy.NO_PROXY);
 
@@ -78,6 +81,13 @@ public final class MqttSubscriber implements MqttIntake {
     thread.start();
   }
 
+  @Override
+  public void noteSource() {
+    if (newSources.availablePermits() == 0) {
+      newSources.release();
+    }
+  }
+
   private void run() {
     try {
       Duration pause = Duration.ZERO;
@@ -102,6 +112,9 @@ public final class MqttSubscriber implements MqttIntake {
       state.use(source == null ? "" : source.broker());
       if (source == null) {
         state.set(false, "");
+        if (newSources.tryAcquire(SOURCE_WAIT.toSeconds(), TimeUnit.SECONDS)) {
+          newSources.drainPermits();
+        }
         return false;
       }
       writer.check(source);
@@ -238,6 +251,7 @@ public final class MqttSubscriber implements MqttIntake {
   @Override
   public void close() {
     closed.countDown();
+    noteSource();
     try {
       thread.join(STOP_WAIT.toMillis());
       socket.close();

@@ -222,6 +222,16 @@ public final class StoreDatabase implements Database {
   }
 
   @Override
+  public long commitCount() {
+    lock.lock();
+    try {
+      return state.commitCount();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
   public Transaction begin(boolean isReadOnly) {
     return begin(isReadOnly, Origin.LOCAL);
   }

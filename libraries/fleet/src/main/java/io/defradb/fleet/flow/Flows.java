@@ -223,6 +223,12 @@ public final class Flows implements AutoCloseable {
     onChange.run();
   }
 
+  /** Returns whether all links have caught up, and have no problem. Does not block. */
+  public boolean isCurrent() {
+    Links now = links;
+    return now.isCaughtUp && now.isChecked && now.problems.isEmpty() && behind().isZero();
+  }
+
   /** Returns the first link that is up. Does not block. */
   public Optional<HubLink> link() {
     return links.open.stream().findFirst();

@@ -69,6 +69,9 @@ public interface MqttIntake extends AutoCloseable {
 
   Status status();
 
+  /** Tells a subscriber without a source that it may have a source now. Does not block. */
+  default void noteSource() {}
+
   /** Returns at most {@code max} kept messages after a number, oldest first. */
   List<Rejection> rejections(long after, int max);
 

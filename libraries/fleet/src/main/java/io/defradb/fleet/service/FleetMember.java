@@ -9,6 +9,7 @@ import io.defradb.fleet.flow.Flows;
 import io.defradb.fleet.hub.Enrolment;
 import io.defradb.fleet.hub.HistoryRecorder;
 import io.defradb.fleet.hub.RootKey;
+import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.fleet.peer.HelloProtocol;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.peer.RecordExchange;
@@ -26,6 +27,7 @@ import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Task;
 import io.defradb.schedule.Workers;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -135,11 +137,14 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     groupChecks =
         links
             .scheduler()
-            .periodic(
+            .task(
                 Workers.Lane.REPORTS,
                 "Looking for writes to other groups",
-                TICK,
-                () -> asHub().ifPresent(otherGroups::update));
+                Backoff.intervals(List.of(TICK)),
+                () -> {
+                  asHub().ifPresent(otherGroups::update);
+                  return Outcome.DONE.now();
+                });
     links.onSigners(signers -> asHub().ifPresent(state -> notifySuccessors(state, signers)));
     records.setArbiter(displacements);
     records.onChange(this::recordsChanged);
@@ -175,14 +180,9 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
       links.host().listen(this);
       hello.recheck();
       if (isStarted) {
-        startTicks();
+        ticks.request(TICK);
       }
     }
-  }
-
-  private void startTicks() {
-    ticks.request(TICK);
-    groupChecks.request(TICK);
   }
 
   /** Prepares to redeem a token at {@link #start}; see {@link FleetServices#join}. */
@@ -209,7 +209,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
       Optional.ofNullable(joining).ifPresent(Joining::dialNow);
       rejoining.start();
       queueUpdate();
-      startTicks();
+      ticks.request(TICK);
     }
   }
 
@@ -265,6 +265,9 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     try {
       histories.record();
       follower.follow();
+      if (membership.records().state().flatMap(FleetState::mqtt).isPresent()) {
+        Optional.ofNullable(reporter.intake).ifPresent(MqttIntake::noteSource);
+      }
       DescriptionFollower.Progress progress = follower.progress();
       if (progress.number() > 0 || !progress.error().isEmpty()) {
         described.complete(null);
@@ -286,6 +289,10 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     asHub.ifPresent(state -> exchange.watchCongestion());
     asHub.ifPresent(state -> exchange.setDelays(new HubDelays(state, membership, null)::ofDevice));
     exchange.update();
+    if (asHub.isEmpty() && updates.isIdle() && reporter.isSettled()) {
+      onUpdate.run();
+      return;
+    }
     membership.records().save();
     membership.registry().save();
     membership
@@ -296,6 +303,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     asHub.ifPresent(acknowledgements::deliver);
     asHub.ifPresent(refresh::poll);
     asHub.flatMap(FleetState::description).ifPresent(partitions::prepare);
+    asHub.ifPresent(state -> groupChecks.request());
     if (!updates.isIdle()) { // a change of the schema can take minutes
       publish();
     }

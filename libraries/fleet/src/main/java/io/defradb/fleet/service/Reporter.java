@@ -49,6 +49,9 @@ final class Reporter {
   /** A member with a backlog whose report is older has missed the next one. */
   private static final Duration BUSY_STALE_AGE = BUSY_INTERVAL.plusSeconds(10);
 
+  /** After this time a report is computed again, because the time alone can cause a note. */
+  private static final Duration SETTLED_TIME = Duration.ofSeconds(25);
+
   /** A younger backlog is no news. */
   private static final Duration STALLED_AGE = Duration.ofSeconds(4);
 
@@ -77,6 +80,10 @@ final class Reporter {
   private List<Connection> receivers = List.of();
   private long sentNanos;
   private Duration heartbeat = HEARTBEAT;
+  private volatile @Nullable Settled settled;
+
+  /** The {@link #signs} and the time of the last report, if it was uneventful. */
+  private record Settled(List<Object> signs, long nanos) {}
 
   Reporter(
       Membership membership,
@@ -297,11 +304,16 @@ final class Reporter {
         FlowPlans.otherHubs(state)
             .flatMap(hub -> membership.host().connections(hub.id()).stream())
             .toList();
+    settled = null;
     if (hubs.isEmpty()) {
       return;
     }
+    List<Object> signs = signs();
     MemberReport report = current(state);
     long now = membership.host().loop().nanoTime();
+    if (isUneventful(report) && state.mqtt().isEmpty()) { // a broker can fail without a sign
+      settled = new Settled(signs, now);
+    }
     if (isRequested.getAndSet(false)
         || sent == null
         || !receivers.containsAll(hubs)
@@ -316,6 +328,38 @@ final class Reporter {
           .distinct()
           .forEach(hub -> exchange.report(hub, marked));
     }
+  }
+
+  private boolean isUneventful(MemberReport report) {
+    return sent != null
+        && sent.notes().equals(report.notes())
+        && outline(sent).equals(outline(report))
+        && report.problems().isEmpty()
+        && report.descriptionError().isEmpty()
+        && report.backlog() == 0;
+  }
+
+  /** Returns the values in memory whose changes can change a report. */
+  private List<Object> signs() {
+    tasks.poll();
+    return List.of(
+        links.database().commitCount(),
+        links.database().storeFailure(),
+        tasks.problem(),
+        links.countRejectedCommits(),
+        links.warnings());
+  }
+
+  /**
+   * Returns whether a recent report had no backlog, problem or news, and nothing has happened
+   * since. Does not read the store.
+   */
+  boolean isSettled() {
+    Settled last = settled;
+    return last != null
+        && membership.host().loop().nanoTime() - last.nanos < SETTLED_TIME.toNanos()
+        && flows.isCurrent()
+        && last.signs.equals(signs());
   }
 
   private boolean isDue(MemberReport last, MemberReport next, Duration since) {

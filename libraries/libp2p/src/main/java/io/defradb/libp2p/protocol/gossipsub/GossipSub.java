@@ -38,6 +38,11 @@ public final class GossipSub implements PubSub, AutoCloseable {
 
   private static final Duration REOPEN_DELAY = Duration.ofMillis(500);
 
+  /** Without messages or changes for so many heartbeats, the caches and backoffs have expired. */
+  private static final int REST_AFTER_BEATS = 90;
+
+  private static final Duration REST = Duration.ofSeconds(30);
+
   private final Host host;
   private final EventLoop loop;
   private final GossipSettings settings;
@@ -49,6 +54,7 @@ public final class GossipSub implements PubSub, AutoCloseable {
   private final Map<String, JoinedTopic> topics = new ConcurrentHashMap<>();
   private final GossipStats stats = new GossipStats();
   private int validations;
+  private long idleBeats;
   private boolean isClosed;
   private EventLoop.@Nullable Timer heartbeat;
 
@@ -130,7 +136,11 @@ public final class GossipSub implements PubSub, AutoCloseable {
               ErrorCode.TOO_LARGE, "message too large for a topic", "Length", data.length()));
     }
     SignedMessage message = signer.sign(topic, data);
-    return ask(() -> router.publish(message, isMeant));
+    return ask(
+        () -> {
+          endRest();
+          return router.publish(message, isMeant);
+        });
   }
 
   @Override
@@ -183,7 +193,8 @@ public final class GossipSub implements PubSub, AutoCloseable {
     loop.execute(
         () -> {
           try {
-            decide(() -> answer.complete(question.get()));
+            answer.complete(question.get());
+            output.flush();
           } catch (DefraException e) {
             answer.completeExceptionally(e);
           }
@@ -212,8 +223,17 @@ public final class GossipSub implements PubSub, AutoCloseable {
 
   /** Runs a decision of the router, then sends the resulting messages. */
   private void decide(Runnable decision) {
+    endRest();
     decision.run();
     output.flush();
+  }
+
+  private void endRest() {
+    if (idleBeats >= REST_AFTER_BEATS && heartbeat != null && !isClosed) {
+      heartbeat.cancel();
+      scheduleBeat(settings.heartbeat());
+    }
+    idleBeats = 0;
   }
 
   private void scheduleBeat(Duration delay) {
@@ -222,8 +242,9 @@ public final class GossipSub implements PubSub, AutoCloseable {
 
   private void beat() {
     if (!isClosed) {
-      decide(router::heartbeat);
-      scheduleBeat(settings.heartbeat());
+      router.heartbeat();
+      output.flush();
+      scheduleBeat(++idleBeats < REST_AFTER_BEATS ? settings.heartbeat() : REST);
     }
   }
 
@@ -253,6 +274,7 @@ public final class GossipSub implements PubSub, AutoCloseable {
         link.connections().remove(connection);
         if (link.connections().isEmpty()) {
           links.remove(link.peer());
+          endRest();
           router.removePeer(link.peer());
         }
       }

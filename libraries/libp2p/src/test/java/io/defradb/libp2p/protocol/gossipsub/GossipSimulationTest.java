@@ -135,6 +135,18 @@ class GossipSimulationTest {
   }
 
   @Test
+  void givenIdleNodes_whenAPeerConnects_thenTheMeshHasItWithinSeconds() {
+    var hosts = new MemoryHosts(3);
+    List<Node> nodes = nodes(hosts, 2);
+    runFor(hosts, 605);
+
+    connect(nodes.get(0), nodes.get(1));
+    runFor(hosts, 3);
+
+    assertThat(hosts.await(nodes.get(0).gossip.mesh(TOPIC))).hasSize(1);
+  }
+
+  @Test
   void givenAWriterThatDidNotJoin_whenItPublishes_thenMembersGetIt() {
     for (boolean isFlooding : new boolean[] {true, false}) {
       var hosts = new MemoryHosts(4);

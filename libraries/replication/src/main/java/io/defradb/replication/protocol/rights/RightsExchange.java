@@ -20,7 +20,10 @@ import io.defradb.replication.gate.reader.KnownRights;
 import io.defradb.replication.gate.reader.RightsReader;
 import io.defradb.replication.protocol.push.HeadFetcher;
 import io.defradb.replication.protocol.rpc.ProtocolServer;
+import io.defradb.schedule.Backoff;
+import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
+import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -36,6 +39,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Exchanges the owners and relationships of protected documents over existing connections. Each
@@ -50,6 +54,8 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
   /** Pause between the checks for changed decisions, failed notices and deferred changes. */
   private static final Duration POLL_PAUSE = Duration.ofSeconds(5);
 
+  private static final Duration IDLE_PAUSE = Duration.ofMinutes(1);
+
   private final RightsContext context;
   private final RightsReceiver receiver;
   private final Subscribers subscribers;
@@ -59,6 +65,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
   private final DeliveredRights.Services merging;
   private final EventBus.Subscription subscription;
   private final Map<PeerId, Follower> followers = new ConcurrentSkipListMap<>();
+  private volatile @Nullable Task polls;
 
   /** Creates the exchange, whose {@link #server} must be served. */
   public RightsExchange(
@@ -88,7 +95,7 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
     merging =
         new DeliveredRights.Services(
             context, lookups, recent, support, new RightsWarnings(warnings));
-    subscription = events.subscribe(advanced -> subscribers.schedule());
+    subscription = events.subscribe(advanced -> logAdvanced());
 
     host.listen(new Listener());
   }
@@ -106,10 +113,15 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
     if (context.database().read(RightsExchange::isShared)) {
       context.known().recordRevocations();
     }
-    context
-        .scheduler()
-        .periodic("Checking the rights of documents", POLL_PAUSE, () -> poll(fetcher))
-        .request(POLL_PAUSE);
+    Task task =
+        context
+            .scheduler()
+            .task(
+                "Checking the rights of documents",
+                Backoff.intervals(List.of(POLL_PAUSE)),
+                () -> poll(fetcher).now());
+    polls = task;
+    task.request(POLL_PAUSE);
   }
 
   private static boolean isShared(Transaction transaction) {
@@ -163,16 +175,23 @@ public final class RightsExchange implements RightsSource, AutoCloseable {
     }
   }
 
-  private void poll(HeadFetcher fetcher) {
+  private void logAdvanced() {
+    subscribers.schedule();
+    Optional.ofNullable(polls).ifPresent(it -> it.request(POLL_PAUSE));
+  }
+
+  /** A collection gets its policy by a log entry, so a node without policies polls rarely. */
+  private Outcome poll(HeadFetcher fetcher) {
     subscribers.poll();
-    if (!followers.isEmpty()) {
-      try (Transaction transaction = context.database().begin(true)) {
-        followers.values().forEach(follower -> follower.poll(transaction));
-      }
+    boolean isProtected;
+    try (Transaction transaction = context.database().begin(true)) {
+      followers.values().forEach(follower -> follower.poll(transaction));
+      isProtected = !PeerRights.protectedCollections(transaction).isEmpty();
     }
     if (context.known().isRecording()) {
       retries.runRound(fetcher);
     }
+    return new Outcome.Repeat(context.scheduler().vary(isProtected ? POLL_PAUSE : IDLE_PAUSE));
   }
 
   @Override
