@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 record RelationCondition<T>(
     ObjectLoader<T> loader, Filter<T> filter, @Nullable DocumentStore store) {
-  /** More DocIDs are compared in Java. */
-  private static final int LISTED_MAX = 1_000;
+  /** The longest list that an index of the database serves. More DocIDs are compared in Java. */
+  private static final int LISTED_MAX = 32_768;
 
   static <T> MappedRelation require(ClassMapping<T> mapping, Property<T, ?> property) {
     return mapping

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Writes the SDL of a class. It does not depend on the order of the properties, so equal classes
- * get equal version IDs.
+ * Writes the SDL of a class. Its fields do not depend on the order of the properties, so equal
+ * classes get equal version IDs.
  */
 public final class TypeText {
   /** The field by which the database lets a deleted ID be used again. */
@@ -67,9 +67,9 @@ public final class TypeText {
         .collect(Collectors.joining());
   }
 
+  /** The key has the order of the ID's parts, by which it sorts. It is in no version ID. */
   private static String key(ClassMapping<?> mapping) {
-    List<String> names =
-        mapping.ids().stream().map(id -> "\"" + id.name() + "\"").sorted().toList();
+    List<String> names = mapping.ids().stream().map(id -> "\"" + id.name() + "\"").toList();
     return names.isEmpty() ? "" : " @key(fields: " + names + ")";
   }
 
