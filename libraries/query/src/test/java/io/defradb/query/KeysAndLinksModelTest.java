@@ -37,8 +37,12 @@ class KeysAndLinksModelTest {
   private static final String SDL =
       """
       type Lot @policy { no: Int @key  kind: Int %s  readings: [Reading] }
-      type Reading @policy @key(fields: %s) %s { meter: String  at: Int  n: Int  x: Float  lot: Lot }
+      type Reading @policy @key(fields: %s) %s { zone: Int  meter: String  at: Int  n: Int  x: Float  lot: Lot }
       """;
+
+  private static final List<String> KEYS =
+      List.of(
+          "[\"meter\", \"at\"]", "[\"lot\", \"at\", \"meter\"]", "[\"zone\", \"meter\", \"at\"]");
 
   private final OrderedNode node = new OrderedNode(new OrderLimits(1, 8, 30_000, 32));
   private final OrderedNode peer = new OrderedNode(OrderLimits.DEFAULT);
@@ -55,14 +59,14 @@ class KeysAndLinksModelTest {
   }
 
   @ParameterizedTest(name = "seed {0}")
-  @Seeds(name = "keys", first = 0, count = 2)
+  @Seeds(name = "keys", first = 0, count = 3)
   void givenAnyHistory_whenQueried_thenTheResultsAreThoseOfScans(long seed) {
     random.setSeed(seed * 7919);
-    isLinkInKey = seed % 2 == 1;
+    isLinkInKey = seed % 3 == 1;
     String sdl =
         SDL.formatted(
             any("", "@index"),
-            isLinkInKey ? "[\"lot\", \"at\", \"meter\"]" : "[\"meter\", \"at\"]",
+            KEYS.get((int) (seed % 3)),
             any(
                 "",
                 "",
@@ -162,8 +166,8 @@ class KeysAndLinksModelTest {
       readings.add(
           docId(
               on.run(
-                  "mutation {create_Reading(input: {%s n: %s x: %s lot: %s}) {_docID}}"
-                      .formatted(key, value("n"), value("x"), lot),
+                  "mutation {create_Reading(input: {%s zone: %s n: %s x: %s lot: %s}) {_docID}}"
+                      .formatted(key, random.nextInt(2), value("n"), value("x"), lot),
                   transaction,
                   principal)));
     }
@@ -188,9 +192,9 @@ class KeysAndLinksModelTest {
 
   private void query(Transaction transaction) {
     for (int i = 0; i < 12; i++) {
-      String key = any("meter", "lot_id");
+      String key = any("meter", "lot_id", "zone");
       String fields =
-          switch (random.nextInt(8)) {
+          switch (random.nextInt(9)) {
             case 0 ->
                 "_sum(Reading: {field: x filter: %1$s}) _max(Reading: {field: at filter: %1$s})"
                     .formatted(filter(2));
@@ -201,6 +205,9 @@ class KeysAndLinksModelTest {
                 "Lot {_count(readings: {filter: %s}) _sum(readings: {field: x})}"
                     .formatted(filter(1));
             case 2 -> "Lot(filter: {readings: %s} limit: %s) {no}".formatted(filter(1), any(0, 3));
+            case 6 ->
+                "Lot(filter: {no: {_lt: 4}}) {readings(groupBy: [zone] filter: %s) {zone _max(_group: {field: at})}}"
+                    .formatted(any("{}", filter(0)));
             case 3, 4 ->
                 "Reading(groupBy: [%s] %s %s) {%1$s %s}"
                     .formatted(

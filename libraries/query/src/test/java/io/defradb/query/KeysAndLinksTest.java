@@ -6,6 +6,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.Transaction;
 import io.defradb.db.order.OrderLimits;
+import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +103,13 @@ class KeysAndLinksTest {
           6   | Reading(filter: {meter: {_in: ["m1", "m2"]}}, order: {at: DESC}, limit: 5) {n}
           3   | Reading(filter: {_or: [{meter: {_eq: "m1"}, at: {_lt: 2}}, {meter: {_eq: "m2"}, at: {_eq: 5}}]}) {n}
           6   | Reading(filter: {_or: [{meter: {_gt: "m4"}}, {meter: {_eq: "m4"}, at: {_gt: 99}}]}, order: [{meter: ASC}, {at: ASC}], limit: 5) {n}
+          6   | _count(Reading: {filter: {meter: {_eq: "m3"}, at: {_lt: 6}}})
+          4   | _avg(Reading: {field: value, filter: {meter: {_eq: "m3"}}, order: {at: DESC}, limit: 4})
+          7   | Reading(filter: {meter: {_eq: "m3"}, at: {_lt: 99}}, order: {at: DESC}, offset: 3, limit: 4) {n}
+          1   | Reading(filter: {meter: {_eq: "m3"}}, order: {_alias: {t: DESC}}, limit: 1) {t: at}
+          1   | Reading(filter: {meter: {_eq: "m3"}, _or: [{at: {_lt: 5}}, {at: {_eq: null}}]}, order: {at: DESC}, limit: 1) {n}
+          3   | Reading(order: [{meter: DESC}, {at: ASC}], limit: 3) {n}
+          86  | _count(Reading: {filter: {lot: {no: {_ge: 5, _le: 6}}}})
           5   | Lot(filter: {no: {_gt: 100}}, order: {no: ASC}, limit: 5) {no}
           11  | Lot(filter: {no: {_eq: 5}}) {readings {n}}
           22  | Lot(filter: {no: {_in: [5, 6]}}) {_sum(readings: {field: value})}
@@ -125,6 +133,23 @@ class KeysAndLinksTest {
   void givenAKeyOrLink_whenQueried_thenAboutTheResultIsRead(int readsMax, String fields) {
     shared.check("{" + fields + "}"); // the first query has the order built
     assertThat(shared.check("{" + fields + "}")).isLessThanOrEqualTo(readsMax);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          4   | update_Reading(filter: {meter: {_eq: "m3"}, at: {_in: [7, 8]}}, input: {value: 1}) {n}
+          85  | update_Reading(filter: {lot: {no: {_eq: 5}}}, input: {value: 1}) {n}
+          8   | delete_Reading(filter: {meter: {_eq: "m3"}, at: {_lt: 4}}) {n}
+          1   | upsert_Reading(filter: {meter: {_eq: "m3"}, at: {_eq: 999}}, create: {meter: "m3", at: 999}, update: {n: 1}) {n}
+          """)
+  void givenAKeyOrLink_whenAMutationFilters_thenAboutItsDocumentsAreRead(
+      int readsMax, String fields) {
+    shared.check(LATEST); // a mutation does not wait for an order
+
+    assertThat(shared.checkMutation(fields)).isLessThanOrEqualTo(readsMax);
   }
 
   @ParameterizedTest
@@ -187,6 +212,22 @@ class KeysAndLinksTest {
       add(node, 300, 900);
       assertThat(node.query("query @explain(type: analyze) " + LATEST)).doesNotContain("scan");
       assertThat(node.query(LATEST)).contains("893");
+    }
+  }
+
+  @Test
+  void givenASortedKey_whenADocumentIsErased_thenItsOrderLosesTheEntry() {
+    try (OrderedNode node = filled(300)) {
+      node.mutate("create_Reading(input: {meter: \"private\", at: 1}) {n}");
+      node.check(LATEST);
+      assertThat(node.firstKeyValues("Reading")).contains(new Value.Text("private"));
+
+      String found = node.query("{Reading(filter: {meter: {_eq: \"private\"}}) {_docID}}");
+      node.erase("Reading", new DocId(found.replaceAll(".*(bae[^\"]+).*", "$1")));
+
+      assertThat(node.firstKeyValues("Reading"))
+          .hasSize(10)
+          .doesNotContain(new Value.Text("private"));
     }
   }
 }

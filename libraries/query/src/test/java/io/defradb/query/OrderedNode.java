@@ -7,6 +7,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.CountingSnapshot;
 import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.ValueRange;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.index.DocumentIndexes;
@@ -26,6 +27,7 @@ import io.defradb.db.write.WriteRandom;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
+import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.event.EventBus;
@@ -35,6 +37,7 @@ import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.Planner;
 import io.defradb.query.plan.ViewQueries;
 import io.defradb.query.rule.PlanRules;
+import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
@@ -249,6 +252,36 @@ final class OrderedNode implements AutoCloseable {
   long check(String request) {
     try (Transaction transaction = begin(true)) {
       return check(request, transaction, ANN);
+    }
+  }
+
+  /** Checks a mutation like a query, and discards its changes. */
+  long checkMutation(String fields) {
+    String request = "mutation {" + fields + "}";
+    String expected;
+    try (Transaction transaction = begin(false)) {
+      expected = run(scanning, request, NoRanges.in(transaction), ANN);
+    }
+    try (Transaction transaction = begin(false)) {
+      reads = 0;
+      assertThat(run(request, transaction, ANN)).as(request).isEqualTo(expected);
+      return reads;
+    }
+  }
+
+  /** Returns the first values in the order of a key, including those of outdated entries. */
+  List<Value> firstKeyValues(String collection) {
+    try (Transaction transaction = begin(true)) {
+      CollectionVersion version = transaction.catalog().requireByName(collection);
+      List<Integer> key = version.identity().key().stream().map(version::indexOf).toList();
+      return transaction
+          .documents(ANN)
+          .ranges(version, bytes -> {})
+          .open(ValueRange.of(version, key, List.of()))
+          .prefixes(1, Long.MAX_VALUE)
+          .stream()
+          .map(it -> it.get(0))
+          .toList();
     }
   }
 

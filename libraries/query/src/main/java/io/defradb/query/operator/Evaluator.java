@@ -19,6 +19,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -32,6 +33,8 @@ final class Evaluator {
   private final ExecutionContext executionContext;
   private final RelatedTotals relatedTotals;
   private final Map<Expression.FirstRelatedValue, PlanNode> firstRelated = new IdentityHashMap<>();
+  private final Map<Expression.PositionIn, Map<Value, Integer>> listPositions =
+      new IdentityHashMap<>();
   private long aggregatedRows;
 
   Evaluator(ExecutionContext executionContext) {
@@ -99,19 +102,23 @@ final class Evaluator {
   private Value position(Expression.PositionIn expression, Row row) {
     Value value = evaluate(expression.inner(), row);
     FieldKind kind = expression.inner().valueKind();
-    List<Value> values = expression.values();
     boolean isOfElements = kind.element() != null && value instanceof Value.Items;
-    List<Value> listed = isOfElements ? ((Value.Items) value).values() : List.of(value);
-    ValueOrder order = ValueOrder.of(kind.element() == null ? kind : kind.element());
-    int position = 0;
-    while (position < values.size() && !isAmong(listed, values.get(position), order)) {
-      position++;
+    Map<Value, Integer> positions = listPositions.computeIfAbsent(expression, Evaluator::positions);
+    int first = expression.values().size();
+    for (Value it : isOfElements ? ((Value.Items) value).values() : List.of(value)) {
+      first = Math.min(first, positions.getOrDefault(it, first));
     }
-    return new Value.Int(position);
+    return new Value.Int(first);
   }
 
-  private static boolean isAmong(List<Value> listed, Value wanted, ValueOrder order) {
-    return listed.stream().anyMatch(it -> order.areEqual(wanted, it));
+  private static Map<Value, Integer> positions(Expression.PositionIn list) {
+    FieldKind kind = list.inner().valueKind();
+    Map<Value, Integer> positions =
+        new TreeMap<>(ValueOrder.of(kind.element() == null ? kind : kind.element()));
+    for (int i = 0; i < list.values().size(); i++) {
+      positions.putIfAbsent(list.values().get(i), i);
+    }
+    return positions;
   }
 
   private Value firstElement(Expression.FirstElement expression, Row row) {

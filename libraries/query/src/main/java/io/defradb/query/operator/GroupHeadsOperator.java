@@ -9,9 +9,13 @@ import io.defradb.query.plan.RowCondition;
 import io.defradb.query.plan.RowRange;
 import io.defradb.query.plan.RowSelection;
 import io.defradb.query.rule.PlanRules;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,11 +30,18 @@ final class GroupHeadsOperator implements Operator {
   /** The number of members that are grouped without an index. */
   private static final int SMALL = 256;
 
+  /** The number of rows without a new group after which only the remaining groups are read. */
+  private static final int GAP_MAX = 256;
+
   private final PlanNode.GroupHeads plan;
   private final ValueRange order;
   private final ExecutionContext executionContext;
   private final GroupTable table;
   private final long discardedBefore;
+
+  /** The group of each prefix that has a member. */
+  private final Map<List<Value>, GroupTable.Group> found = new LinkedHashMap<>();
+
   private @Nullable Operator groups;
   private long size;
 
@@ -46,7 +57,7 @@ final class GroupHeadsOperator implements Operator {
   public @Nullable Row next() {
     if (groups == null) {
       List<List<Value>> prefixes = prefixes();
-      if (prefixes != null && prefixes.stream().allMatch(this::addGroup) && sortGroups(prefixes)) {
+      if (prefixes != null && prefixes.stream().allMatch(this::addGroup) && sortGroups()) {
         executionContext.noteRange(order);
         groups = new RowsOperator(table.rows(), executionContext.transaction());
       } else {
@@ -68,12 +79,12 @@ final class GroupHeadsOperator implements Operator {
     for (ValueRange range : plan.ranges()) {
       RangeReader reader =
           size <= SMALL ? null : executionContext.ranges(range.collection()).open(range);
-      List<List<Value>> found =
+      List<List<Value>> inRange =
           reader == null ? null : reader.prefixes(plan.fields(), max - prefixes.size());
-      if (found == null) {
+      if (inRange == null) {
         return null;
       }
-      prefixes.addAll(found);
+      prefixes.addAll(inRange);
     }
     return List.copyOf(prefixes);
   }
@@ -81,17 +92,15 @@ final class GroupHeadsOperator implements Operator {
   /** Adds the group of a prefix if it has a member. Returns whether to go on. */
   private boolean addGroup(List<Value> prefix) {
     RowCondition inGroup = RowCondition.startingWith(order, prefix);
-    boolean isFound = false;
     for (int i = 0; i < plan.uses().size(); i++) {
       RowSelection members = plan.uses().get(i).members().where(inGroup);
       try (Operator rows = open(members.limitedTo(new RowRange(0, members.range().end())))) {
         for (Row row = rows.next(); row != null; row = rows.next()) {
-          table.of(row, Long.MAX_VALUE).collectors.get(i).add(row);
-          isFound = true;
+          groupOf(prefix, row).collectors.get(i).add(row);
         }
       }
     }
-    if (!isFound) {
+    if (!found.containsKey(prefix)) {
       List<PlanNode.SortKey> asIndexed =
           order.fields().stream()
               .map(it -> new PlanNode.SortKey(Expression.Field.of(order.collection(), it), false))
@@ -103,11 +112,15 @@ final class GroupHeadsOperator implements Operator {
                   .where(inGroup))) {
         Row any = rows.next();
         if (any != null) {
-          table.of(any, Long.MAX_VALUE);
+          groupOf(prefix, any);
         }
       }
     }
     return isWorthIt(0);
+  }
+
+  private GroupTable.Group groupOf(List<Value> prefix, Row member) {
+    return found.computeIfAbsent(prefix, any -> table.of(member, Long.MAX_VALUE));
   }
 
   private boolean isWorthIt(long rowsRead) {
@@ -117,39 +130,71 @@ final class GroupHeadsOperator implements Operator {
   /**
    * Reads the source and the deciding rows in turn until the order is known. Returns whether it is.
    */
-  private boolean sortGroups(List<List<Value>> prefixes) {
+  private boolean sortGroups() {
     long open = table.groups().size();
     if (plan.fallback().isSortedAfter() || open < 2) {
       return true;
     }
-    RowCondition inAny =
-        plan.fields() == 1
-            ? RowCondition.oneOf(
-                Expression.Field.of(order.collection(), order.fields().get(0)),
-                prefixes.stream().map(it -> it.get(0)).toList())
-            : new RowCondition.Any(
-                prefixes.stream().map(it -> RowCondition.startingWith(order, it)).toList());
-    RowSelection source = plan.source().where(inAny);
+    RowSelection source = plan.source();
     RowSelection deciding = plan.fallback().deciding();
     boolean isDecided =
         deciding != null && !(deciding.keys().isEmpty() && deciding.conditions().isEmpty());
-    long decidingMax = Math.min(size, executionContext.budget().documentsLeft() / 2);
-    try (Operator first = open(plan.source().conditions().isEmpty() ? plan.source() : source);
-        Operator second =
-            deciding != null && isDecided
-                ? open(deciding.over(source).limitedTo(new RowRange(0, decidingMax)))
-                : null) {
+    // Half of the rows that are worth reading are deciding rows. A higher limit would favour a
+    // sort.
+    long decidingMax = Math.min(size / 8, executionContext.budget().documentsLeft() / 2);
+    Operator first =
+        open(source.conditions().isEmpty() ? source : source.where(withValuesOf(found.keySet())));
+    try (Operator second =
+        deciding != null && isDecided
+            ? open(deciding.over(unplacedMembers()).limitedTo(new RowRange(0, decidingMax)))
+            : null) {
       long end = second == null ? Long.MAX_VALUE : 2 * decidingMax;
+      int gap = 0;
       for (long position = 0; open > 1 && position < end && isWorthIt(position); position++) {
+        // Among deciding rows, a position also depends on the rows of the placed groups.
+        if (second == null && ++gap == GAP_MAX) {
+          first.close();
+          first = open(unplacedMembers());
+        }
         Row row = second == null || position % 2 == 0 ? first.next() : second.next();
         GroupTable.Group group = row == null ? null : table.of(row, Long.MAX_VALUE);
         if (group != null && group.position == Long.MAX_VALUE) {
           group.position = position;
           open--;
+          gap = 0;
         }
       }
+    } finally {
+      first.close();
     }
     return open < 2;
+  }
+
+  /** Selects the members of the groups that have no position yet. */
+  private RowSelection unplacedMembers() {
+    List<List<Value>> prefixes =
+        found.entrySet().stream()
+            .filter(it -> it.getValue().position == Long.MAX_VALUE)
+            .map(Map.Entry::getKey)
+            .toList();
+    return plan.source()
+        .where(
+            plan.fields() == 1
+                ? withValuesOf(prefixes)
+                : new RowCondition.Any(
+                    prefixes.stream().map(it -> RowCondition.startingWith(order, it)).toList()));
+  }
+
+  /** Returns the condition that each field has its value in any of some prefixes. */
+  private RowCondition withValuesOf(Collection<List<Value>> prefixes) {
+    return new RowCondition.All(
+        IntStream.range(0, plan.fields())
+            .mapToObj(
+                i ->
+                    RowCondition.oneOf(
+                        Expression.Field.of(order.collection(), order.fields().get(i)),
+                        prefixes.stream().map(it -> it.get(i)).distinct().toList()))
+            .toList());
   }
 
   private Operator open(RowSelection rows) {

@@ -128,7 +128,8 @@ final class RelatedDocuments {
       return list.fallback();
     }
     PlanNode plan = list.planner().apply(docId);
-    return plan instanceof PlanNode.Sort
+    PlanNode unjoined = plan instanceof PlanNode.SemiJoin join ? join.fallback() : plan;
+    return unjoined instanceof PlanNode.Sort
             && executionContext.costs().of(plan) > budget.documentsLeft()
         ? list.fallback()
         : plan;

@@ -6,6 +6,9 @@ import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.Relation;
 import io.defradb.query.plan.RowCondition;
+import io.defradb.query.plan.RowRange;
+import io.defradb.query.plan.RowSelection;
+import io.defradb.query.rule.PlanRules;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -16,13 +19,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates filters on related documents. If the matching related documents are cheaper to find
- * than the rows, the query starts from them. Otherwise rows look up their related documents, until
- * that has cost as much as reading all matching documents once, of which only the join keys are
- * then stored.
+ * than the rows, the query starts from them. Otherwise rows look up their related documents, in a
+ * long list by a range if possible, until that has cost as much as reading all matching documents
+ * once, of which only the join keys are then stored.
  */
 final class SemiJoins {
   /** The number of related documents that are looked up before any cost is estimated. */
   private static final int LOOKUPS_MIN = 1000;
+
+  /** The number of documents of a list that are tested before a range is searched instead. */
+  private static final int TESTS_BEFORE_RANGE = 16;
 
   /** A scan reads this many documents in the time of one look-up. */
   private static final int LOOKUP_COST = 8;
@@ -37,6 +43,8 @@ final class SemiJoins {
     private long lookups;
     private long lookupsMax = LOOKUPS_MIN;
     private boolean isTried;
+    private boolean isEstimated;
+    private @Nullable PlanNode firstMatch;
     private @Nullable Set<Value> keys;
   }
 
@@ -61,7 +69,7 @@ final class SemiJoins {
         state.keys =
             executionContext.costs().of(condition.matching()) <= own ? keys(condition, max) : null;
       }
-      if (state.keys != null) {
+      if (state.keys != null && state.keys.size() <= own) {
         found.put(condition, List.copyOf(state.keys));
       }
     }
@@ -77,7 +85,12 @@ final class SemiJoins {
     Progress state = progress.computeIfAbsent(condition, it -> new Progress());
     if (state.keys == null && executionContext.related().isLookup(relation)) {
       try (Operator related = executionContext.related().open(relation, row)) {
-        while (relation.isEmbedded() || mayLookUp(condition, state)) {
+        for (int tests = 0; relation.isEmbedded() || mayLookUp(condition, state); tests++) {
+          if (tests == TESTS_BEFORE_RANGE
+              && mayEstimate(relation)
+              && firstMatch(condition, state) instanceof PlanNode.RelatedRange range) {
+            return hasRow(range, row, state);
+          }
           Row it = related.next();
           if (it == null || executionContext.conditions().isMet(condition.condition(), it)) {
             return it != null;
@@ -92,11 +105,36 @@ final class SemiJoins {
         relation.isPrimary() ? row.value(relation.keyIndex()) : new Value.Text(row.docId().text()));
   }
 
-  private boolean mayLookUp(RowCondition.HasRelated condition, Progress state) {
+  /** Returns the plan for the first matching document of a list. */
+  private static PlanNode firstMatch(RowCondition.HasRelated condition, Progress state) {
+    if (state.firstMatch == null) {
+      var list = new PlanNode.Related(condition.relation().inAnyOrder());
+      state.firstMatch =
+          PlanRules.rewrite(
+              new RowSelection(list, List.of(condition.condition()), List.of(), RowRange.FIRST)
+                  .plan());
+    }
+    return state.firstMatch;
+  }
+
+  private boolean hasRow(PlanNode.RelatedRange range, Row parent, Progress state) {
+    long before = executionContext.discarded().total();
+    try (Operator rows = executionContext.operators().open(range, parent)) {
+      return rows.next() != null;
+    } finally {
+      state.lookups += executionContext.discarded().total() - before;
+    }
+  }
+
+  /** An estimate counts hidden documents, which an analysis must not reveal. */
+  private boolean mayEstimate(Relation relation) {
     Analysis analysis = executionContext.analysis();
-    // An estimate counts hidden documents, which an analysis must not reveal.
-    if (++state.lookups == LOOKUPS_MIN
-        && (analysis == null || !analysis.canHideDocuments(condition.relation().target()))) {
+    return analysis == null || !analysis.canHideDocuments(relation.target());
+  }
+
+  private boolean mayLookUp(RowCondition.HasRelated condition, Progress state) {
+    if (++state.lookups >= LOOKUPS_MIN && !state.isEstimated && mayEstimate(condition.relation())) {
+      state.isEstimated = true;
       long matching = executionContext.costs().of(condition.matching());
       boolean isTooLarge =
           condition.relation().isPrimary() && matching > executionContext.budget().documentsLeft();

@@ -75,7 +75,10 @@ final class ConditionPlanner {
       List<Selection> selections) {
     if (leaf instanceof Filter.OnField field) {
       Expression expression = fieldResolver.of(collection, field.name());
-      return context.onValue(expression, field.path(), field.condition());
+      RowCondition test = context.onValue(expression, field.path(), field.condition());
+      return expression instanceof Expression.RelatedId id
+          ? withJoin(collection, id.relation(), field.condition(), test)
+          : test;
     }
     if (leaf instanceof Filter.OnAlias alias) {
       Expression expression = aliases.get(alias.alias());
@@ -85,6 +88,26 @@ final class ConditionPlanner {
       return context.onValue(expression, List.of(), alias.condition());
     }
     return related(collection, (Filter.OnRelation) leaf, selections);
+  }
+
+  /**
+   * Adds a join to the test of a link that the other side stores, so that the query can start from
+   * the named documents. The test stays, because after a merge several documents can have the link.
+   */
+  private RowCondition withJoin(
+      CollectionVersion collection,
+      Relation relation,
+      Filter.Condition written,
+      RowCondition test) {
+    if (!(written instanceof Filter.Condition.Compare compare)
+        || !List.of("_eq", "_in").contains(compare.operator())
+        || RowCondition.holdsForNothing(test)) {
+      return test;
+    }
+    var byDocId = new Filter.OnField(FieldResolver.DOC_ID, List.of(), written);
+    RowCondition join =
+        related(collection, new Filter.OnRelation(relation.name(), byDocId), List.of());
+    return new RowCondition.All(List.of(join, test));
   }
 
   private RowCondition related(

@@ -128,8 +128,8 @@ public sealed interface PlanNode {
   record OrderedPart(ValueRange range, List<Boolean> descending, RowCondition condition) {}
 
   /**
-   * A filtered or sorted list of a relation, which an index can serve once the enclosing row is
-   * known.
+   * A filtered, sorted or grouped list of a relation, which an index can serve once the enclosing
+   * row is known.
    *
    * @param planner plans the rows for the DocID of the enclosing row
    * @param fallback returns the same rows from the whole list
@@ -165,7 +165,8 @@ public sealed interface PlanNode {
   /**
    * Groups of which only the first members in the order of an index are used.
    *
-   * @param ranges contain all members; their first {@code fields} fields tell the groups apart
+   * @param ranges contain all members; rows that are equal in the first {@code fields} fields are
+   *     in one group
    * @param source the members of all groups
    * @param uses those of the group, each over {@code source} and with a limit
    * @param fallback returns the same groups from all members

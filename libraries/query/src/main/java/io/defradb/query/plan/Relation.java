@@ -24,4 +24,9 @@ public record Relation(
     boolean isMany,
     int keyIndex,
     @Nullable IndexDescription keyIndexDescription,
-    boolean isEmbedded) {}
+    boolean isEmbedded) {
+  /** Returns this relation for a caller that does not need its list in the order of the index. */
+  public Relation inAnyOrder() {
+    return new Relation(name, target, isPrimary, isMany, keyIndex, null, isEmbedded);
+  }
+}

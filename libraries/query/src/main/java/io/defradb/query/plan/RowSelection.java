@@ -56,6 +56,12 @@ public record RowSelection(
     return new RowSelection(input, conditions, keys, other);
   }
 
+  /** Returns a copy that sorts equal documents by DocID, in whichever order they arrive. */
+  public RowSelection withoutTies() {
+    return new RowSelection(
+        input, conditions, new PlanNode.Sort(input, keys, 0).keysWithDocId(), range);
+  }
+
   /**
    * Selects the document with the greatest or least value. Equal values can differ in their time
    * zones: {@code _max} returns the first of these rows, and {@code _min} the last.
@@ -68,7 +74,7 @@ public record RowSelection(
             value -> AggregateFunctions.isInput(field.valueKind(), value),
             AggregatePlanner.IS_SET);
     List<PlanNode.SortKey> order = new ArrayList<>(List.of(new PlanNode.SortKey(field, isMax)));
-    for (PlanNode.SortKey key : new PlanNode.Sort(input, keys, 0).keysWithDocId()) {
+    for (PlanNode.SortKey key : withoutTies().keys) {
       order.add(new PlanNode.SortKey(key.expression(), key.isDescending() == isMax));
     }
     return new RowSelection(input, where(isSet).conditions, order, RowRange.FIRST);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A query optimizer rule for queries such as the latest reading of each meter. It applies if the
- * keys of the groups are the first fields of an order, and only the first members by its next field
- * are used.
+ * keys of the groups are among the first fields of an order, and only the first members by its next
+ * field are used.
  */
 final class GroupHeadsRule {
   private GroupHeadsRule() {}
@@ -25,20 +25,45 @@ final class GroupHeadsRule {
       return group;
     }
     var filter = new FilterRanges(source.condition());
+    Set<Integer> decided = new HashSet<>(filter.constantFields());
+    decided.addAll(keyFields(group));
+    PlanNode best = group;
+    int fewest = Integer.MAX_VALUE;
     for (List<ValueRange> ranges : filter.of(scan, FilterRanges.RANGES_MAX)) {
       List<Integer> fields = ranges.isEmpty() ? List.of() : ranges.get(0).fields();
-      Set<Integer> decided = new HashSet<>(filter.constantFields());
-      decided.addAll(keyFields(group));
-      int length = (int) fields.stream().takeWhile(decided::contains).count();
+      int length = prefixLength(fields, keyFields(group), uses);
+      // Each further field splits a group into several prefixes.
+      List<Expression.Field> further =
+          fields.stream()
+              .limit(length)
+              .filter(it -> !decided.contains(it))
+              .map(it -> Expression.Field.of(scan.collection(), it))
+              .toList();
       if (length > 0
-          && fields.subList(0, length).containsAll(keyFields(group))
-          && uses.stream()
-              .allMatch(
-                  it -> length < fields.size() && firstField(it.members()) == fields.get(length))) {
-        return new PlanNode.GroupHeads(ranges, length, source, uses, group);
+          && further.size() < fewest
+          && (further.isEmpty() || length < fields.size())
+          && further.stream().allMatch(Expression::isExactField)) {
+        best = new PlanNode.GroupHeads(ranges, length, source, uses, group);
+        fewest = further.size();
       }
     }
-    return group;
+    return best;
+  }
+
+  /**
+   * Returns the number of an order's first fields that include the keys and precede the field by
+   * which all uses sort; 0 if there is no such prefix.
+   */
+  private static int prefixLength(
+      List<Integer> fields, List<Integer> keys, List<PlanNode.MemberUse> uses) {
+    List<Integer> sorted = uses.stream().map(it -> firstField(it.members())).distinct().toList();
+    int length =
+        sorted.isEmpty()
+            ? keys.stream().mapToInt(fields::indexOf).max().orElse(-1) + 1
+            : fields.indexOf(sorted.get(0));
+    return sorted.size() < 2 && length > 0 && fields.subList(0, length).containsAll(keys)
+        ? length
+        : 0;
   }
 
   /**
@@ -66,7 +91,7 @@ final class GroupHeadsRule {
           || firstField(members) < 0) {
         return null;
       }
-      uses.add(new PlanNode.MemberUse(use.slot(), members, aggregate));
+      uses.add(new PlanNode.MemberUse(use.slot(), members.withoutTies(), aggregate));
     }
     return uses;
   }

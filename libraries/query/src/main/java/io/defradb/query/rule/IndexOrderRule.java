@@ -5,6 +5,7 @@ import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.Ranges;
 import io.defradb.query.plan.RowCondition;
+import io.defradb.query.plan.RowSelection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -22,13 +23,9 @@ final class IndexOrderRule implements PlanRule {
     if (!(node instanceof PlanNode.Sort sort)) {
       return node;
     }
-    return sort.source() instanceof PlanNode.Filter filter
-        ? ordered(sort, filter.condition(), filter.source())
-        : ordered(sort, RowCondition.ANYTHING, sort.source());
-  }
-
-  private static PlanNode ordered(PlanNode.Sort sort, RowCondition condition, PlanNode leaf) {
-    PlanNode.Scan scan = FilterRanges.scanOf(leaf);
+    RowSelection rows = RowSelection.of(sort);
+    RowCondition condition = rows.condition();
+    PlanNode.Scan scan = FilterRanges.scanOf(rows.input());
     if (scan == null || hasSimilarity(condition)) {
       return sort;
     }

@@ -54,8 +54,13 @@ public final class PlanRules {
     if (node instanceof PlanNode.Limit limit) {
       return new PlanNode.Limit(rewrite(limit.source(), first), limit.offset(), limit.limit());
     }
-    return node instanceof PlanNode.Group group
-        ? GroupHeadsRule.apply(RowSelection.of(group.source()), group.over(rewrite(group.source())))
-        : node;
+    if (node instanceof PlanNode.Group group) {
+      RowSelection members = RowSelection.of(group.source());
+      PlanNode.Group ofAll = group.over(rewrite(group.source()));
+      return members.input() instanceof PlanNode.Related related
+          ? RelatedRangeRule.ofGroups(related.relation(), members, ofAll)
+          : GroupHeadsRule.apply(members, ofAll);
+    }
+    return node;
   }
 }
