@@ -69,7 +69,8 @@ class HubCostTest {
     SimulatedMember second = fleet.joinHub("hub-b");
     List.of("north", "west").forEach(site -> fleet.network.part(site, "hub-b"));
     SimulatedMember north = join("north");
-    IntStream.range(0, 10).forEach(i -> write(north, "Event", "north"));
+    // A check of fewer documents would name them, and read no index.
+    IntStream.range(0, 70).forEach(i -> write(north, "Event", "north"));
     fleet.run(Duration.ofSeconds(5));
     check(north);
     north.stop();

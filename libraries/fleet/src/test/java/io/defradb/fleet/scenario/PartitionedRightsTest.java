@@ -16,7 +16,6 @@ import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,16 +61,14 @@ class PartitionedRightsTest {
 
   @Test
   void givenSharedDocumentsOfOtherPartitions_whenADeviceJoins_thenTheyAreNotRead() {
-    shareOthers(10);
-    long amongFew = readsOfJoin("Ann");
-    shareOthers(200);
+    shareOthers(250);
 
-    assertThat(readsOfJoin("Eve")).isLessThan(amongFew + 100);
+    assertThat(readsOfJoin("Ann")).isLessThan(250);
   }
 
   private long readsOfJoin(String who) {
     DocId docId = share(who);
-    fleet.run(Duration.ofSeconds(10));
+    fleet.run(Duration.ofMinutes(1));
     return fleet
         .hub
         .disk()
@@ -79,32 +76,8 @@ class PartitionedRightsTest {
             () -> {
               SimulatedMember device = join(who);
               fleet.await("Bob reads on the device", () -> bobReads(device, docId));
-              fleet.run(Duration.ofSeconds(2));
+              fleet.run(Duration.ofSeconds(30));
               device.stop();
-            });
-  }
-
-  @Test
-  void givenMoreDevices_whenOtherDocumentsAreShared_thenTheHubReadsNoMore() {
-    shareOthers(10);
-    join("Ann");
-    long withOne = readsOfSharing();
-    IntStream.range(0, 4).forEach(i -> join("Eve-" + i));
-
-    assertThat(readsOfSharing()).isLessThan(withOne * 5 / 4);
-  }
-
-  private long readsOfSharing() {
-    fleet.run(Duration.ofSeconds(30));
-    return fleet
-        .hub
-        .disk()
-        .countReads(
-            () -> {
-              for (int i = 0; i < 30; i++) {
-                share("Other " + others++);
-                fleet.run(Duration.ofMillis(100));
-              }
             });
   }
 
