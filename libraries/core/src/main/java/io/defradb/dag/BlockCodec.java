@@ -96,6 +96,16 @@ public final class BlockCodec {
     return SealedBlocks.fromEncoded(block);
   }
 
+  /**
+   * Returns whether {@link #decode} is certain to return an equal block for the encoding of a block
+   * with well-formed strings. It rejects a large status, and renames a sealed field.
+   */
+  public static boolean survivesEncoding(Block block) {
+    return block.delta() instanceof Delta.Composite composite
+        ? isStatus(composite.status())
+        : !(block.delta() instanceof Delta.Lww lww && SealedBlocks.isMarked(lww));
+  }
+
   private static DefraException notCanonical() {
     return new DefraException(ErrorCode.INVALID_CBOR, "invalid block: not in canonical form");
   }
@@ -190,10 +200,14 @@ public final class BlockCodec {
    * Rejects more than eight bits. The Go node stores only eight, so it would encode another block.
    */
   private static long statusOf(long status) {
-    if (status < 0 || status > 0xff) {
+    if (!isStatus(status)) {
       throw new DefraException(ErrorCode.INVALID_CBOR, "invalid block: status exceeds eight bits");
     }
     return status;
+  }
+
+  private static boolean isStatus(long status) {
+    return status >= 0 && status <= 0xff;
   }
 
   private static List<Cid> readHeads(CborReader in) {

@@ -51,7 +51,7 @@ public final class SealedBlocks {
     }
   }
 
-  private static boolean isMarked(Delta.Lww lww) {
+  static boolean isMarked(Delta.Lww lww) {
     int length = MARK.length();
     return lww.data().length() > length
         && Arrays.equals(lww.data().unsafeArray(), 0, length, MARK.unsafeArray(), 0, length);

@@ -43,6 +43,9 @@ public interface BlockMerger {
    */
   Block decode(Cid cid, Bytes raw);
 
+  /** Supplies what {@link #decode} would return for some blocks, so that merges need not decode. */
+  void useDecoded(Map<Cid, Block> blocks);
+
   /**
    * Returns the encryption keys that a pending commit waits for. All blocks below it are stored, so
    * it need not be examined again before these keys arrive. Empty if nothing is known about the

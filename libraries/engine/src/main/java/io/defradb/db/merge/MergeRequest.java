@@ -1,6 +1,7 @@
 package io.defradb.db.merge;
 
 import io.defradb.acp.Principal;
+import io.defradb.dag.Block;
 import io.defradb.db.DocumentSummary;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerId the peer that has the commit and everything below it; stored in the log so that the
  *     commit is not sent back to that peer
  * @param fetched blocks received with it; the caller has verified that their bytes match their CIDs
+ * @param decoded the decoded form of those fetched blocks for which the caller has it
  * @param assumedAuthor the author assumed for unsigned commits: the peer, as far as it is
  *     authenticated; or the node itself if the document's owner fetches it, which skips the
  *     permission checks
@@ -29,6 +31,7 @@ public record MergeRequest(
     Cid cid,
     String peerId,
     Map<Cid, Bytes> fetched,
+    Map<Cid, Block> decoded,
     Principal assumedAuthor,
     @Nullable DocumentSummary summary) {
   /** Creates a request without a summary. */
@@ -39,7 +42,7 @@ public record MergeRequest(
       String peerId,
       Map<Cid, Bytes> fetched,
       Principal assumedAuthor) {
-    this(collectionId, docId, cid, peerId, fetched, assumedAuthor, null);
+    this(collectionId, docId, cid, peerId, fetched, Map.of(), assumedAuthor, null);
   }
 
   /** Creates a request from an unauthenticated peer. */
@@ -60,15 +63,17 @@ public record MergeRequest(
   }
 
   MergeRequest ofDocument(@Nullable DocId actual) {
-    return new MergeRequest(collectionId, actual, cid, peerId, fetched, assumedAuthor, summary);
+    return new MergeRequest(
+        collectionId, actual, cid, peerId, fetched, decoded, assumedAuthor, summary);
   }
 
   /** Returns the request to merge a summary with the fetched blocks. */
   public MergeRequest with(DocumentSummary merged) {
-    return new MergeRequest(collectionId, docId, cid, peerId, fetched, assumedAuthor, merged);
+    return new MergeRequest(
+        collectionId, docId, cid, peerId, fetched, decoded, assumedAuthor, merged);
   }
 
   public MergeRequest broughtBy(Principal known) {
-    return new MergeRequest(collectionId, docId, cid, peerId, fetched, known, summary);
+    return new MergeRequest(collectionId, docId, cid, peerId, fetched, decoded, known, summary);
   }
 }

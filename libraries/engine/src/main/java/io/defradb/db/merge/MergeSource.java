@@ -51,6 +51,7 @@ final class MergeSource {
   private final Set<Cid> absent = new HashSet<>();
 
   private Map<Cid, Bytes> fetched = Map.of();
+  private Map<Cid, Block> decoded = Map.of();
 
   /** The document of the current merge, if its collection did not have it before. */
   private @Nullable DocId newDocument;
@@ -81,11 +82,15 @@ final class MergeSource {
     Bytes raw = raw(tip);
     if (raw != null && BlockCodec.isCommit(raw.unsafeArray())) {
       pruned.deselect();
-      if (decoder.decode(tip, raw).delta() instanceof Delta.Composite delta) {
+      if (decode(tip, raw).delta() instanceof Delta.Composite delta) {
         pruned.select(collection.collectionId(), delta.docId());
       }
     }
     pruned.requireHistory(tip);
+  }
+
+  void useDecoded(Map<Cid, Block> blocks) {
+    decoded = blocks;
   }
 
   PrunedBlocks pruned() {
@@ -119,9 +124,7 @@ final class MergeSource {
   /** Returns {@code null} if the block was not fetched, or is a signature. */
   private @Nullable Delta fetchedDelta(Cid cid) {
     Bytes raw = fetched.get(cid);
-    return raw == null || !BlockCodec.isCommit(raw.unsafeArray())
-        ? null
-        : decoder.decode(cid, raw).delta();
+    return raw == null || !BlockCodec.isCommit(raw.unsafeArray()) ? null : decode(cid, raw).delta();
   }
 
   boolean hasNewDocument() {
@@ -216,11 +219,12 @@ final class MergeSource {
   /** Returns a decoded commit, or {@code null} if it is not available. */
   @Nullable Block block(Cid cid) {
     Bytes raw = raw(cid);
-    return raw == null ? null : decoder.decode(cid, raw);
+    return raw == null ? null : decode(cid, raw);
   }
 
   Block decode(Cid cid, Bytes raw) {
-    return decoder.decode(cid, raw);
+    Block known = decoded.get(cid);
+    return known == null ? decoder.decode(cid, raw) : known;
   }
 
   Bytes requireRaw(Cid cid) {
@@ -232,7 +236,7 @@ final class MergeSource {
   }
 
   Block requireBlock(Cid cid) {
-    return decoder.decode(cid, requireRaw(cid));
+    return decode(cid, requireRaw(cid));
   }
 
   /** Records that the block is applied, and so part of the log. */

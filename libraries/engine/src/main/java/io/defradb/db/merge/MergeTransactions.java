@@ -194,6 +194,7 @@ final class MergeTransactions {
     if (request.docId() != null && !request.fetched().containsKey(tip)) {
       merger.select(collection.collectionId(), request.docId());
     }
+    merger.useDecoded(request.decoded());
     MergeOutcome outcome =
         merger.merge(collection, tip, request.fetched(), COMMITS_PER_TRANSACTION, admission);
     rights.requireComplete();

@@ -41,7 +41,6 @@ public final class StoreMerger implements BlockMerger {
   private final LocalState local;
   private final MergeSource source;
   private final MergeContext context;
-  private final CommitDecoder decoder;
 
   /**
    * Creates the merger of a transaction.
@@ -58,7 +57,6 @@ public final class StoreMerger implements BlockMerger {
     this.target = target;
     this.reader = commits;
     this.local = local;
-    this.decoder = decoder;
     this.source = new MergeSource(target, commits, local, decoder);
     this.context = new MergeContext(target.overlay(), source, signatures, local);
   }
@@ -90,7 +88,12 @@ public final class StoreMerger implements BlockMerger {
 
   @Override
   public Block decode(Cid cid, Bytes raw) {
-    return decoder.decode(cid, raw);
+    return source.decode(cid, raw);
+  }
+
+  @Override
+  public void useDecoded(Map<Cid, Block> blocks) {
+    source.useDecoded(blocks);
   }
 
   @Override

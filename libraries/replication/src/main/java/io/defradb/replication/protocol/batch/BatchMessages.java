@@ -1,5 +1,6 @@
 package io.defradb.replication.protocol.batch;
 
+import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.log.ByteSink;
@@ -75,9 +76,12 @@ final class BatchMessages {
       throw new DefraException(ErrorCode.PEER_FAULT, "a block is not below its commit");
     }
     Cid head = group.roots().get(0);
-    byte[] block = Objects.requireNonNull(group.blocks().get(head)).unsafeArray();
-    DocId docId = CommitAccess.docId(BlockCodec.read(block).delta());
-    return new CommitBundle(collectionId, docId, head, group.blocks());
+    Block commit = group.decoded().get(head);
+    if (commit == null) {
+      commit = BlockCodec.read(Objects.requireNonNull(group.blocks().get(head)).unsafeArray());
+    }
+    DocId docId = CommitAccess.docId(commit.delta());
+    return new CommitBundle(collectionId, docId, head, group.blocks(), group.decoded());
   }
 
   static Bytes encode(Response kind) {

@@ -1,5 +1,7 @@
 package io.defradb.replication.protocol.compact;
 
+import io.defradb.dag.Block;
+import io.defradb.dag.BlockCodec;
 import io.defradb.db.log.BlockDecoder;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.EncodedBlock;
@@ -8,6 +10,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,19 +77,24 @@ public final class BlockUnpacker {
   public BlockGroup group() {
     decoder.beginGroup();
     Map<Cid, Bytes> blocks = new LinkedHashMap<>();
+    Map<Cid, Block> decoded = new HashMap<>();
     for (int i = in.count(); i > 0; i--) {
       EncodedBlock block = decoder.next();
       checksum.update(block.cid().digest().unsafeArray());
       blocks.put(block.cid(), Bytes.wrap(block.bytes()));
+      if (block.commit() != null && BlockCodec.survivesEncoding(block.commit())) {
+        decoded.put(block.cid(), block.commit());
+      }
     }
-    return new BlockGroup(blocks, decoder.roots());
+    return new BlockGroup(blocks, decoded, decoder.roots());
   }
 
   /**
    * The rebuilt blocks of one group.
    *
    * @param blocks by their computed CIDs; each follows the blocks that it links to
+   * @param decoded the blocks that need not be decoded from their bytes
    * @param roots the blocks that are below no other block of the group
    */
-  public record BlockGroup(Map<Cid, Bytes> blocks, List<Cid> roots) {}
+  public record BlockGroup(Map<Cid, Bytes> blocks, Map<Cid, Block> decoded, List<Cid> roots) {}
 }

@@ -50,7 +50,8 @@ final class BundleFetch {
   /** See {@link HeadFetcher#fetchAndMergeAll}. Two requests run at a time. */
   CompletionStage<Set<Cid>> run(String collectionId, Map<Cid, DocId> heads) {
     heads.forEach(
-        (cid, docId) -> waiting.add(new CommitBundle(collectionId, docId, cid, new HashMap<>())));
+        (cid, docId) ->
+            waiting.add(new CommitBundle(collectionId, docId, cid, new HashMap<>(), Map.of())));
     return requestRest().thenCombine(requestRest(), (one, other) -> stored);
   }
 

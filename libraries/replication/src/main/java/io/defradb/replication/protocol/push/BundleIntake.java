@@ -1,6 +1,7 @@
 package io.defradb.replication.protocol.push;
 
 import io.defradb.acp.Principal;
+import io.defradb.dag.Block;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
@@ -45,7 +46,14 @@ public final class BundleIntake {
     for (CommitBundle next : bundles) {
       requests.add(
           new MergeRequest(
-              next.collectionId(), next.docId(), next.cid(), peerId, next.blocks(), assumedAuthor));
+              next.collectionId(),
+              next.docId(),
+              next.cid(),
+              peerId,
+              next.blocks(),
+              next.decoded(),
+              assumedAuthor,
+              null));
     }
     return services.merges().attemptAll(requests).thenApply(all -> receipts(from, requests, all));
   }
@@ -99,7 +107,12 @@ public final class BundleIntake {
    *
    * @param docId {@code null} for a commit of the collection's own chain
    * @param blocks the commit and blocks below it, and no others; they match their CIDs
+   * @param decoded see {@link MergeRequest#decoded}
    */
   public record CommitBundle(
-      String collectionId, @Nullable DocId docId, Cid cid, Map<Cid, Bytes> blocks) {}
+      String collectionId,
+      @Nullable DocId docId,
+      Cid cid,
+      Map<Cid, Bytes> blocks,
+      Map<Cid, Block> decoded) {}
 }

@@ -7,9 +7,13 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
+import io.defradb.dag.SealedBlocks;
 import io.defradb.dag.SignatureBlock;
+import io.defradb.db.log.BlockEncoder;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.db.log.EncodedBlock;
+import io.defradb.db.log.SymbolWriter;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -19,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 
 class PackedBlocksTest {
@@ -87,8 +93,13 @@ class PackedBlocksTest {
   }
 
   private static List<Bytes> unpack(Packet packet, int bytesMax) {
-    return List.copyOf(
-        BlockUnpacker.unpack(packet, bytesMax, BlockUnpacker::group).blocks().values());
+    var group = BlockUnpacker.unpack(packet, bytesMax, BlockUnpacker::group);
+    group
+        .decoded()
+        .forEach(
+            (cid, commit) ->
+                assertThat(commit).isEqualTo(BlockCodec.decode(group.blocks().get(cid).toArray())));
+    return List.copyOf(group.blocks().values());
   }
 
   @Test
@@ -104,6 +115,34 @@ class PackedBlocksTest {
 
       assertThat(unpack(packet, BYTES_MAX)).containsExactlyInAnyOrderElementsOf(blocks);
     }
+  }
+
+  @Test
+  void givenPartsThatTheCodecWouldRejectOrRename_whenUnpacked_thenOnlyTheOthersCountAsDecoded() {
+    var docId = new DocId("bae-" + new UUID(1, 2));
+    Bytes sealed = Bytes.utf8(SealedBlocks.MARK.toUtf8() + "x");
+    List<Block> commits =
+        Stream.<Delta>of(
+                new Delta.Lww(docId, "name", 1, "v", bytes(30)),
+                new Delta.Lww(docId, "name#" + link(), 1, "v", sealed),
+                new Delta.Composite(docId, 1, "v", 256))
+            .map(delta -> new Block(delta, List.of(), List.of(), null, null))
+            .toList();
+    var out = new ByteSink().varint(commits.size());
+    var symbols = new SymbolWriter();
+    var encoder = new BlockEncoder(out, symbols);
+    var checksum = new CRC32();
+    for (Block commit : commits) {
+      byte[] bytes = BlockCodec.encode(commit);
+      encoder.add(new EncodedBlock(BlockCodec.cid(bytes), bytes, commit));
+      checksum.update(BlockCodec.cid(bytes).digest().toArray());
+    }
+    var packet = new Packet(symbols.symbols(), 0, Bytes.wrap(out.toBytes()), checksum.getValue());
+
+    var group = BlockUnpacker.unpack(packet, BYTES_MAX, BlockUnpacker::group);
+
+    assertThat(group.blocks()).hasSize(3);
+    assertThat(group.decoded().values()).containsExactly(commits.get(0));
   }
 
   @Test
