@@ -2,6 +2,7 @@ package io.defradb.connect.sink;
 
 import static java.util.Objects.requireNonNull;
 
+import io.defradb.connect.settings.OutageLog;
 import io.defradb.connect.sink.dlq.DeadLetters;
 import io.defradb.connect.sink.mapping.Operation;
 import io.defradb.connect.sink.mapping.RecordMapper;
@@ -152,7 +153,7 @@ final class StartedSink implements AutoCloseable {
       waiting.removeIf(AssignedPartition::isSeeking);
       resume(waiting);
     } catch (RetriableException e) {
-      if (Long.bitCount(++waits) == 1) { // increasingly rarely
+      if (OutageLog.isDue(++waits)) {
         LOG.warn("Waiting for the node (attempt {}): {}", waits, e.getMessage());
       }
       metrics.connected(false);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.hubs.Hub;
 import io.defradb.connect.hubs.HubGroup;
+import io.defradb.connect.settings.OutageLog;
 import io.defradb.connect.source.settings.CollectionSelector;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.SnapshotMode;
@@ -80,7 +81,7 @@ final class CollectionWatch implements AutoCloseable {
       }
     } catch (DefraException e) {
       long failed = failures.incrementAndGet();
-      if (Long.bitCount(failed) == 1) { // increasingly rarely
+      if (OutageLog.isDue(failed)) {
         LOG.warn("Request for collections failed ({} times in a row): {}", failed, e.getMessage());
       }
       return known();

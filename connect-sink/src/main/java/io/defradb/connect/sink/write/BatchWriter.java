@@ -3,6 +3,7 @@ package io.defradb.connect.sink.write;
 import static java.util.Objects.requireNonNull;
 
 import io.defradb.client.NodeRefusal;
+import io.defradb.connect.settings.OutageLog;
 import io.defradb.connect.sink.dlq.DeadLetters;
 import io.defradb.connect.sink.mapping.Operation;
 import io.defradb.connect.sink.metrics.SinkMetrics;
@@ -267,7 +268,7 @@ final class BatchWriter {
               failure);
         }
         Duration pause = RetryDelay.after(failure, delay);
-        if (Integer.bitCount(attempt + 1) == 1) { // increasingly rarely
+        if (OutageLog.isDue(attempt + 1)) {
           LOG.warn(
               "A batch of {} up to offset {} failed {} times, retrying in {} ms: {}",
               batch.partition(),

@@ -1,6 +1,7 @@
 package io.defradb.connect.source.stream;
 
 import io.defradb.client.NodeRefusal;
+import io.defradb.connect.settings.OutageLog;
 import io.defradb.connect.source.settings.ReadLimits;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -64,7 +65,7 @@ public final class Backoff {
       throw new ConnectException(
           "Request for " + what + " failed after " + failures + " attempts: " + e.getMessage(), e);
     }
-    if (Long.bitCount(failures) == 1) {
+    if (OutageLog.isDue(failures)) {
       LOG.warn("Request for {} failed ({} times in a row): {}", what, failures, e.getMessage());
     }
     Duration pause = next;
