@@ -1,6 +1,7 @@
 package io.defradb.db;
 
 import io.defradb.dag.Block;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
@@ -47,6 +48,12 @@ public interface CommitReader {
 
   /** Returns the bytes of a block of any kind, or {@code null} if it is not stored. */
   @Nullable Bytes raw(Cid cid);
+
+  /** Like {@link #raw}, but a {@link #prefetch prefetched} commit comes with its decoded form. */
+  default @Nullable EncodedBlock encoded(Cid cid) {
+    Bytes raw = raw(cid);
+    return raw == null ? null : new EncodedBlock(cid, raw.unsafeArray(), null);
+  }
 
   /**
    * Returns the log entry that the block was stored with; empty if the block is not stored or still

@@ -32,7 +32,7 @@ final class BlockSource {
   private final Map<Cid, BlockCache.Stored> near = new LruMap<>(BLOCKS_MAX);
 
   /** Blocks that are read once, and would only displace others from the shared cache. */
-  private final Map<Cid, Bytes> prefetched = new HashMap<>();
+  private final Map<Cid, EncodedBlock> prefetched = new HashMap<>();
 
   /**
    * Creates the source of one transaction.
@@ -52,15 +52,17 @@ final class BlockSource {
   void prefetch(long seq) {
     prefetched.clear();
     for (EncodedBlock block : finder.log().record(seq).map(LogRecord::blocks).orElse(List.of())) {
-      prefetched.put(block.cid(), Bytes.wrap(block.bytes()));
+      prefetched.put(block.cid(), block);
     }
   }
 
+  @Nullable EncodedBlock prefetched(Cid cid) {
+    return prefetched.get(cid);
+  }
+
   @Nullable Bytes raw(Cid cid) {
-    Bytes known = prefetched.get(cid);
-    if (known == null) {
-      known = shared.get(cid, lastSeq);
-    }
+    EncodedBlock block = prefetched(cid);
+    Bytes known = block == null ? shared.get(cid, lastSeq) : Bytes.wrap(block.bytes());
     if (known != null) {
       return known;
     }

@@ -14,6 +14,7 @@ import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.Head;
 import io.defradb.db.keys.RecordView;
 import io.defradb.db.location.BlockFinder;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.overlay.Overlay;
@@ -63,6 +64,12 @@ public final class StoreCommits implements CommitReader {
   @Override
   public @Nullable Bytes raw(Cid cid) {
     return blocks.raw(cid);
+  }
+
+  @Override
+  public @Nullable EncodedBlock encoded(Cid cid) {
+    EncodedBlock prefetched = blocks.prefetched(cid);
+    return prefetched == null ? CommitReader.super.encoded(cid) : prefetched;
   }
 
   @Override

@@ -94,7 +94,7 @@ record PushItems(PeerId self, PeerId peer, PushTarget target, boolean isReplicat
     Bytes raw = commits.raw(cid);
     if (raw != null && isReplicator && target.takesBlocks(peer)) {
       BundledBlocks below = BundledBlocks.ofCall(commits, cid, isLacking);
-      logs.add(new PushLog(docId, cid, collectionId, self, raw, below.blocks(), below.cids()));
+      logs.add(new PushLog(docId, cid, collectionId, self, raw, below.blocks(), below.byCid()));
     } else if (raw != null) {
       logs.add(new PushLog(docId, cid, collectionId, self, raw));
     }

@@ -16,7 +16,10 @@ final class PushWindow {
   private static final int SIZE_FIRST = 6;
   private static final int SIZE_MAX = 24;
   private static final int GROWTH = 3;
-  private static final long BYTES_MAX = 12 << 20;
+
+  /** Limits the bytes of the blocks. Their decoded forms take about as much memory again. */
+  private static final long BYTES_MAX = 8 << 20;
+
   private static final Duration FAST = Duration.ofSeconds(1);
   private static final Duration SLOW = Duration.ofSeconds(2);
 

@@ -1,6 +1,5 @@
 package io.defradb.replication.protocol.compact;
 
-import io.defradb.dag.BlockCodec;
 import io.defradb.db.log.BlockEncoder;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.EncodedBlock;
@@ -32,20 +31,20 @@ public final class BlockPacker {
 
   /** Adds a group with the roots, and with those of the other blocks that they lead to. */
   public void group(List<Bytes> roots, List<Bytes> others) {
-    Map<Cid, Bytes> blocks = new HashMap<>();
+    Map<Cid, EncodedBlock> blocks = new HashMap<>();
     others.forEach(block -> add(block, blocks));
     group(BlockGraph.sort(roots.stream().map(root -> add(root, blocks)).toList(), blocks, encoder));
   }
 
   /** Adds a group with those of the blocks that a root leads to. They must match their CIDs. */
-  public void group(Cid root, Map<Cid, Bytes> blocks) {
+  public void group(Cid root, Map<Cid, EncodedBlock> blocks) {
     group(BlockGraph.sort(List.of(root), blocks, encoder));
   }
 
-  private static Cid add(Bytes block, Map<Cid, Bytes> blocks) {
-    Cid cid = BlockCodec.cid(block.unsafeArray());
-    blocks.put(cid, block);
-    return cid;
+  private static Cid add(Bytes block, Map<Cid, EncodedBlock> blocks) {
+    EncodedBlock hashed = EncodedBlock.of(block);
+    blocks.put(hashed.cid(), hashed);
+    return hashed.cid();
   }
 
   private void group(List<EncodedBlock> blocks) {

@@ -4,13 +4,16 @@ import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.DagLink;
 import io.defradb.db.CommitReader;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +31,8 @@ public final class BundledBlocks {
   private static final int TOPIC_BYTES_MAX = 8 << 10;
 
   private final CommitReader commits;
-  private final List<Bytes> blocks = new ArrayList<>();
-  private final List<Cid> cids = new ArrayList<>();
+  private final List<EncodedBlock> below = new ArrayList<>();
+  private final Map<Cid, EncodedBlock> all = new HashMap<>();
   private final int bytesMax;
   private int bytes;
 
@@ -52,13 +55,14 @@ public final class BundledBlocks {
     return new BundledBlocks(commits, TOPIC_BYTES_MAX).walk(tip, isLacking);
   }
 
+  /** Returns the selected blocks, without the commit itself. */
   public List<Bytes> blocks() {
-    return blocks;
+    return below.stream().map(block -> Bytes.wrap(block.bytes())).toList();
   }
 
-  /** Returns the CIDs of {@link #blocks}, in the same order. */
-  public List<Cid> cids() {
-    return cids;
+  /** Returns the commit and the selected blocks by their CIDs. */
+  public Map<Cid, EncodedBlock> byCid() {
+    return all;
   }
 
   private BundledBlocks walk(Cid tip, Predicate<Cid> isLacking) {
@@ -66,12 +70,14 @@ public final class BundledBlocks {
     Deque<Cid> open = new ArrayDeque<>(List.of(tip));
     while (!open.isEmpty() && seen.size() < COMMITS_MAX && bytes < bytesMax) {
       Cid cid = open.remove();
-      Bytes raw = seen.add(cid) ? commits.raw(cid) : null;
-      if (raw != null) {
-        if (!cid.equals(tip)) {
-          add(cid, raw);
+      EncodedBlock block = seen.add(cid) ? commits.encoded(cid) : null;
+      if (block != null) {
+        if (cid.equals(tip)) {
+          all.put(cid, block);
+        } else {
+          add(block);
         }
-        Block commit = BlockCodec.read(raw.unsafeArray());
+        Block commit = block.commit() == null ? BlockCodec.read(block.bytes()) : block.commit();
         addParts(commit);
         commit.heads().stream().filter(isLacking).forEach(open::add);
       }
@@ -82,25 +88,25 @@ public final class BundledBlocks {
   private void addParts(Block commit) {
     add(commit.signature());
     for (DagLink link : commit.links()) {
-      Bytes part = add(link.cid());
+      EncodedBlock part = add(link.cid());
       if (part != null) {
-        add(BlockCodec.signature(part.unsafeArray()));
+        add(BlockCodec.signature(part.bytes()));
       }
     }
   }
 
-  private @Nullable Bytes add(@Nullable Cid cid) {
-    Bytes raw = cid == null ? null : commits.raw(cid);
-    return cid == null || raw == null ? null : add(cid, raw);
+  private @Nullable EncodedBlock add(@Nullable Cid cid) {
+    EncodedBlock block = cid == null ? null : commits.encoded(cid);
+    return block == null ? null : add(block);
   }
 
-  private @Nullable Bytes add(Cid cid, Bytes raw) {
-    if (bytes + raw.length() > bytesMax) {
+  private @Nullable EncodedBlock add(EncodedBlock block) {
+    if (bytes + block.bytes().length > bytesMax) {
       return null; // the receiver requests it
     }
-    bytes += raw.length();
-    blocks.add(raw);
-    cids.add(cid);
-    return raw;
+    bytes += block.bytes().length;
+    below.add(block);
+    all.put(block.cid(), block);
+    return block;
   }
 }

@@ -2,6 +2,7 @@ package io.defradb.replication.protocol.push;
 
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
+import io.defradb.db.log.EncodedBlock;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
@@ -34,8 +35,8 @@ import org.jspecify.annotations.Nullable;
  * @param block the encoded commit
  * @param below some of the blocks below the commit, in any order and unverified, to save the
  *     receiver a round trip
- * @param belowCids the CIDs of {@code below} in the same order, which save hashing them for a
- *     batch; empty = unknown
+ * @param stored {@code block} and {@code below} as the store has returned them, so that a batch
+ *     need not hash and parse them again; empty = unknown
  */
 public record PushLog(
     @Nullable DocId docId,
@@ -44,12 +45,11 @@ public record PushLog(
     PeerId creator,
     Bytes block,
     List<Bytes> below,
-    List<Cid> belowCids) {
+    Map<Cid, EncodedBlock> stored) {
   private static final long SHORT_MAX = 128;
 
   public PushLog {
     below = List.copyOf(below);
-    belowCids = List.copyOf(belowCids);
     if (!Cid.of(cid.codec(), block.unsafeArray()).equals(cid)) {
       throw new DefraException(
           ErrorCode.PEER_FAULT, "the block does not match its CID", "CID", cid);
@@ -64,7 +64,7 @@ public record PushLog(
       PeerId creator,
       Bytes block,
       List<Bytes> below) {
-    this(docId, cid, collectionId, creator, block, below, List.of());
+    this(docId, cid, collectionId, creator, block, below, Map.of());
   }
 
   /** Creates a message without further blocks. */
@@ -109,13 +109,13 @@ public record PushLog(
   }
 
   /** Returns all blocks in the message by their CIDs. */
-  public Map<Cid, Bytes> blocks() {
-    Map<Cid, Bytes> all = new HashMap<>();
-    for (int i = 0; i < below.size(); i++) {
-      Bytes other = below.get(i);
-      all.put(belowCids.isEmpty() ? BlockCodec.cid(other.unsafeArray()) : belowCids.get(i), other);
+  public Map<Cid, EncodedBlock> blocks() {
+    if (!stored.isEmpty()) {
+      return stored;
     }
-    all.put(cid, block);
+    Map<Cid, EncodedBlock> all = new HashMap<>();
+    below.stream().map(EncodedBlock::of).forEach(other -> all.put(other.cid(), other));
+    all.put(cid, new EncodedBlock(cid, block.unsafeArray(), null));
     return all;
   }
 
