@@ -82,6 +82,9 @@ final class GroupOperator implements Operator {
         group.row.pass(row);
         members.add(row);
         receivers.accept(group, row);
+        if (table.groups().size() == plan.groupsMax()) {
+          break;
+        }
       }
     } finally {
       executionContext.discarded().report(plan, index - table.groups().size());

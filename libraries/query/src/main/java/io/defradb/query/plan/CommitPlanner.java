@@ -85,7 +85,7 @@ final class CommitPlanner {
             new PlanNode.MemberUse(
                 MEMBERS_SLOT, RowSelection.of(new PlanNode.GroupMembers()), null));
       }
-      pipeline = new Pipeline(new PlanNode.Group(leaf, keys, uses, null, false, true));
+      pipeline = new Pipeline(new PlanNode.Group(leaf, keys, uses, null, false, true, 0));
     }
     pipeline
         .sort(sortKeys(select.order(), aliases))

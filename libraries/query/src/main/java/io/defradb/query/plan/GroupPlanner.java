@@ -64,7 +64,7 @@ final class GroupPlanner {
         context.semantics().areGroupsSelectedTogether() && !isSortedAfter
             ? firstSelection(collection, select.selections())
             : null;
-    return new PlanNode.Group(source, keys, uses, deciding, isSortedAfter, isLastMemberUsed);
+    return new PlanNode.Group(source, keys, uses, deciding, isSortedAfter, isLastMemberUsed, 0);
   }
 
   private List<Expression> keys(CollectionVersion collection, Select select) {

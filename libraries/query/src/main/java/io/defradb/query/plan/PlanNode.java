@@ -320,6 +320,7 @@ public sealed interface PlanNode {
    *     alternate, and a group's first row sets its position
    * @param isSortedAfter whether a sort without ties follows, so that any order will do
    * @param isLastMemberUsed whether later steps may read fields other than the keys
+   * @param groupsMax the source is read until this many groups have begun; 0: to its end
    */
   record Group(
       PlanNode source,
@@ -327,10 +328,16 @@ public sealed interface PlanNode {
       List<MemberUse> uses,
       @Nullable RowSelection deciding,
       boolean isSortedAfter,
-      boolean isLastMemberUsed)
+      boolean isLastMemberUsed,
+      long groupsMax)
       implements PlanNode {
     public Group over(PlanNode other) {
-      return new Group(other, keys, uses, deciding, isSortedAfter, isLastMemberUsed);
+      return new Group(other, keys, uses, deciding, isSortedAfter, isLastMemberUsed, groupsMax);
+    }
+
+    /** Returns a copy for a source that has the order of the groups, of which some are wanted. */
+    public Group endingAt(long groups) {
+      return new Group(source, keys, uses, null, true, isLastMemberUsed, groups);
     }
 
     @Override

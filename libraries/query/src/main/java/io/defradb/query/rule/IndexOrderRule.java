@@ -83,20 +83,25 @@ final class IndexOrderRule implements PlanRule {
     return whole;
   }
 
-  /** An equality without an order is sorted in memory, such as the rest of a page's last value. */
+  /**
+   * An equality without an order is sorted in memory, such as the rest of a page's last value. It
+   * also replaces a wider range that is sorted only by DocID, such as all children of a parent.
+   */
   private static List<PlanNode.OrderedPart> ofBranch(
       PlanNode.Scan scan, PlanNode.Sort sort, RowCondition condition, int max) {
     List<PlanNode.OrderedPart> ordered = best(scan, sort, condition, max);
-    return !ordered.isEmpty() && ordered.get(0).range().isRestricted()
-        ? ordered
-        : new FilterRanges(condition)
-            .of(scan, 1).stream()
-                .flatMap(List::stream)
-                .filter(it -> !it.equal().isEmpty())
-                .max(Comparator.comparingInt(it -> it.equal().size()))
-                .map(it -> new PlanNode.OrderedPart(it, List.of(), condition))
-                .stream()
-                .toList();
+    ValueRange range = ordered.isEmpty() ? null : ordered.get(0).range();
+    if (range != null && range.isRestricted() && range.equal().size() < range.fields().size()) {
+      return ordered;
+    }
+    int required = range == null ? 0 : range.equal().size();
+    return new FilterRanges(condition)
+        .of(scan, 1).stream()
+            .flatMap(List::stream)
+            .filter(it -> it.equal().size() > required)
+            .max(Comparator.comparingInt(it -> it.equal().size()))
+            .map(it -> List.of(new PlanNode.OrderedPart(it, List.of(), condition)))
+            .orElse(range != null && range.isRestricted() ? ordered : List.of());
   }
 
   /** Returns the ranges of the order that has the most required values, and then the most keys. */

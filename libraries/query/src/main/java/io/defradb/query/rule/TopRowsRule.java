@@ -1,12 +1,19 @@
 package io.defradb.query.rule;
 
+import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
 
 /**
  * A query optimizer rule that turns a sort followed by a limit into a top-N sort, which retains
- * only {@code offset + limit} rows.
+ * only {@code offset + limit} rows. Groups that arrive in that order are read only up to the limit.
  */
 final class TopRowsRule implements PlanRule {
+  /**
+   * The groups that must begin before the wanted groups are complete. A period of time can continue
+   * after the next period, if the clock is set back.
+   */
+  private static final int FURTHER_GROUPS = 2;
+
   @Override
   public PlanNode apply(PlanNode node) {
     if (node instanceof PlanNode.Limit limit
@@ -30,6 +37,24 @@ final class TopRowsRule implements PlanRule {
   }
 
   private static PlanNode.Sort top(long wanted, PlanNode.Sort sort) {
-    return new PlanNode.Sort(sort.source(), sort.keys(), wanted);
+    PlanNode source =
+        sort.source() instanceof PlanNode.Group group && arriveInOrder(group, sort)
+            ? group.endingAt(Math.min(wanted, Integer.MAX_VALUE) + FURTHER_GROUPS)
+            : sort.source();
+    return new PlanNode.Sort(source, sort.keys(), wanted);
+  }
+
+  /** Returns whether the groups and their source are both sorted by the field of the only key. */
+  private static boolean arriveInOrder(PlanNode.Group group, PlanNode.Sort sort) {
+    if (group.keys().size() != 1 || !(group.source() instanceof PlanNode.OrderedRange members)) {
+      return false;
+    }
+    Expression key = group.keys().get(0);
+    Expression field = key instanceof Expression.BucketStart start ? start.time() : key;
+    PlanNode.SortKey first = sort.keys().get(0);
+    return (first.expression().equals(key) || first.expression().equals(field))
+        && members.sort().keys().get(0).equals(new PlanNode.SortKey(field, first.isDescending()))
+        && group.uses().stream()
+            .allMatch(it -> it.members().input() instanceof PlanNode.GroupMembers);
   }
 }
