@@ -83,6 +83,7 @@ final class EntryTags {
     }
     DocId docId = entry.docId();
     if (collection != null
+        && collection.policy() != null
         && docId != null
         && (entry.op() == LogEntry.Op.CREATE || entry.kind() == LogEntry.Kind.ACCESS)
         && !transaction.access().isExternal()

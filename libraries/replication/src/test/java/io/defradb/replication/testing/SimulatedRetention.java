@@ -1,7 +1,5 @@
 package io.defradb.replication.testing;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
@@ -63,7 +61,9 @@ public final class SimulatedRetention implements Retention.Worker {
       erasures.advance();
       orders.update();
     } catch (DefraException failure) {
-      assertThat(failure.code()).isEqualTo(ErrorCode.STORAGE_FULL);
+      if (failure.code() != ErrorCode.STORAGE_FULL) {
+        throw failure;
+      }
     }
   }
 
