@@ -82,10 +82,14 @@ class HubGroupsSystemTest {
           cluster.addSource(
               "Order",
               Map.of(
-                  "defradb.groups", "north,south",
-                  "defradb.group.north.url", north.url,
-                  "defradb.group.south.url", south.url,
-                  "include.group", "true"));
+                  "defradb.groups",
+                  "north,south",
+                  "defradb.group.north.url",
+                  north.url,
+                  "defradb.group.south.url",
+                  south.url,
+                  "include.group",
+                  "true"));
       // No group names the last site, so both store its record, after they have read the others.
       for (String site : List.of("north", "south", "west")) {
         orders.write("{\"id\":\"" + site + "\"}", "{\"site\":\"" + site + "\"}");
