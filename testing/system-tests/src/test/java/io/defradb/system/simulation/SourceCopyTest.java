@@ -137,12 +137,12 @@ class SourceCopyTest extends SourceOnNode {
   }
 
   @Test
-  void givenATypeWithAKey_whenItIsReadFromAGroup_thenTheTaskWarnsOfEqualKeys() {
+  void givenATypeWithAKey_whenItIsReadFromTwoGroups_thenTheTaskWarnsOfEqualKeys() {
     addSchema("type $T @key(fields: [\"n\"]) { n: Int }");
 
-    startSource("defradb.task.group=north");
+    startSource("defradb.task.group=north;defradb.task.unnamed.url=" + node.url());
 
-    awaitWarning("Equal keys in two groups");
+    awaitWarning("is read from several groups. Documents with equal keys");
   }
 
   @Test
