@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code defradb verify} and {@code defradb repair}. */
-@Tag("slow")
+@Tag("long")
 class RepairCommandsTest {
   private static final String INTACT = "No damage found.\nexit 0";
   private static final String REPAIRED = "Repaired. Nothing was lost.\nexit 0";

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses one class on an embedded database and on its hub, whose type has another history. */
-@Tag("slow")
+@Tag("long")
 class SyncedObjectsTest {
   record Task(@Id String id, String status, String owner) {}
 

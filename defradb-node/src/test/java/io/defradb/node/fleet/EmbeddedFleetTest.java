@@ -48,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Joins embedded databases to a fleet whose hubs are real nodes. */
-@Tag("slow")
+@Tag("long")
 class EmbeddedFleetTest {
   private static final String YAML =
       """

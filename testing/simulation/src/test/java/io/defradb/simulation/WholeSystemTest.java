@@ -124,6 +124,7 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
   void givenAnOfflineDeletion_whenAnEqualDocumentHasLeftTheFilter_thenItIsStillDelivered() {
     Simulation.Result result =
         Simulation.run(
@@ -135,6 +136,7 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
   void givenHubsThatForget_whenAnOldCommitIsRepeatedDuringAReturn_thenNoOlderStateStays() {
     Simulation.Result result =
         Simulation.run(

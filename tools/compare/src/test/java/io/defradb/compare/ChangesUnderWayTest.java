@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Proves that a lagging table causes no alarm, and that a stopped table is not called equal. */
-@Tag("slow")
+@Tag("long")
 class ChangesUnderWayTest {
   @RegisterExtension
   final NodeExtension hub = NodeExtension.withTypes(Pipeline.USER).withPeerPort();

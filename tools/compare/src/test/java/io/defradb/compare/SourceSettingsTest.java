@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Proves that the comparison expects what the source's configuration sends. */
-@Tag("slow")
+@Tag("long")
 class SourceSettingsTest {
   private static final String ALL_KINDS =
       """

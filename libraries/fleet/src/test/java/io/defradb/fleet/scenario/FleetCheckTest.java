@@ -50,7 +50,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The members of a simulated fleet compare what they hold. A truncation stands for any loss. */
-@Tag("slow")
+@Tag("long")
 class FleetCheckTest {
   private static final String NOTE = "Note";
   private static final String BY_SITE = ", filter: 'site = ${label.site}'";
@@ -204,7 +204,6 @@ class FleetCheckTest {
   }
 
   @Test
-  @Tag("long")
   void givenAFilteredFlow_whenEitherSideLosesDocuments_thenTheyReturnWithoutACommand() {
     start("both" + BY_SITE, "");
     SimulatedMember north = join("north", "north");
@@ -729,7 +728,6 @@ class FleetCheckTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"up", "up" + BY_SITE, "both" + BY_SITE})
-  @Tag("long")
   void givenEqualDocumentsOfWhichSomeAreEvicted_thenTheBytesDoNotDependOnTheirNumber(String flow) {
     start(flow, "retention: [{collection: Note, evictAfter: 100s, confirmations: 1}]");
     SimulatedMember north = join("north", "north");

@@ -425,6 +425,7 @@ class QuicTransportTest {
   }
 
   @Test
+  @Tag("long")
   void givenMuchUnreadData_whenItExceedsTheLimitOfTheHost_thenOnlyThatConnectionIsClosed() {
     // Many small packets, and a stream that nobody reads, but without data.
     var least = new Yamux(YamuxSettings.DEFAULT.withHostMax(1, 100));

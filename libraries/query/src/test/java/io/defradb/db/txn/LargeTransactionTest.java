@@ -73,7 +73,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transactions that are written to disk after a few changes. */
-@Tag("slow")
+@Tag("long")
 class LargeTransactionTest {
   private static final int DOCUMENTS = 60;
   private static final int CHANGES_MAX = 200;

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Documents leave a node only after a confirmation, and stay away until they are requested. */
-@Tag("slow")
+@Tag("long")
 class EvictionTest extends RetentionNodes {
   @Test
   void givenReplicationInBothDirections_whenEvicted_thenNothingIsDeletedOrFetchedBack() {
@@ -344,7 +344,6 @@ class EvictionTest extends RetentionNodes {
   }
 
   @Test
-  @Tag("long")
   void givenMarkersThatNoKeeperReplaces_thenTheStatusNamesThemAndWriteOnceReleasesThem() {
     hub.retention().set(READING, afterKafka(null, 1_000_000, 0));
     for (int second = 0; second < 60; second++) {
@@ -440,7 +439,6 @@ class EvictionTest extends RetentionNodes {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("long")
   void givenExpiredMarkersAndOneOfTwoKeepersConfirms_whenItFails_thenTheyAreUnverified(
       boolean isRestored) {
     SimulatedNode other = secondKeeper(1);

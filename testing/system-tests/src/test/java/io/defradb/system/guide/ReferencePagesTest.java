@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs the examples of the pages that need one node, page by page. */
-@Tag("slow")
+@Tag("long")
 class ReferencePagesTest {
   private static final Path MANUAL = Newcomer.CHECKOUT.resolve("docs");
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Simulates many nodes in one process, with one seeded schedule. Equal seeds give equal runs. */
-@Tag("slow")
+@Tag("long")
 class GossipSimulationTest {
   private static final String TOPIC = "topic";
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Simulates nodes in one process, with one seeded schedule. */
-@Tag("slow")
+@Tag("long")
 class KadSimulationTest {
   private static final KadSettings EVERYWHERE = KadSettings.lan().withUsable(address -> true);
 
