@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code defradb keyring change-secret}. */
+@Tag("slow")
 class ChangeSecretTest {
   @TempDir Path root;
 

@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose encryption key is rotated. */
+@Tag("slow")
 class KeyRotationNodeTest {
   private static final String PATH = "/api/v0/storage/key-rotation";
   private static final String QUERY = "{T(filter:{n:{_eq:7}}){n}}";

@@ -3,9 +3,11 @@ package io.defradb.connect.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A table that cannot continue fails its task, after the other tables have committed. */
+@Tag("slow")
 class FailedTableTest extends LakeFixture {
   @Test
   void givenARejectedRecord_whenAnotherTableHasABacklog_thenThatIsCommittedBeforeTheFailure()

@@ -10,9 +10,11 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.data.Struct;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Validation, rebalances and the maintenance beside the records. */
+@Tag("slow")
 class LifeCycleTest extends LakeFixture {
   @Test
   void givenAWrongLoginOfTheCatalog_whenValidated_thenItIsRejected() {

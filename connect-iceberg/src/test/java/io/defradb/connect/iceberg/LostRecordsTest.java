@@ -15,11 +15,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The broker tells the task which offsets retention has deleted, and how long tombstones last. */
+@Tag("slow")
 class LostRecordsTest extends LakeFixture {
   private static final Duration TOMBSTONE_TIME = Duration.ofHours(1);
 

@@ -24,6 +24,7 @@ import org.apache.iceberg.encryption.EncryptedOutputFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class MaintenanceTest extends LakeFixture {
 
   @Test
@@ -149,7 +150,6 @@ class MaintenanceTest extends LakeFixture {
 
   /** The long run has {@code -Diceberg.commits=1000}. */
   @Test
-  @Tag("slow")
   void givenManyCommits_whenTheFilesAreCounted_thenTheirNumberIsBounded() throws Exception {
     int commits = Integer.getInteger("iceberg.commits", 40);
     int snapshots = commits / 5;

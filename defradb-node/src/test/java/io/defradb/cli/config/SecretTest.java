@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Creates and opens keyrings with secrets that the syntax of the secret file would alter. */
+@Tag("slow")
 class SecretTest {
   private static final String VARIABLE = "DEFRA_KEYRING_SECRET";
   private static final String GENERATE = "keyring import some-key 0102";

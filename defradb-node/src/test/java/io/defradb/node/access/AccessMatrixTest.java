@@ -21,10 +21,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Calls every operation of the API as every kind of caller, with access control enabled. */
+@Tag("slow")
 class AccessMatrixTest {
   private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -17,10 +17,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Proves that the marker of a protected document is shown only to the document's readers. */
+@Tag("slow")
 class EvictedDocumentAccessTest {
   private static final String EVICTED = "/changes/evicted?collection=Employee";
 

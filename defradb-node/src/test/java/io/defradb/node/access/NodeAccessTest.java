@@ -12,10 +12,12 @@ import io.defradb.node.testing.Person;
 import io.defradb.node.testing.TestNodes;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Permissions to administer a node, across restarts. */
+@Tag("slow")
 class NodeAccessTest {
   private static final String REFUSED = "{\"error\":\"not authorized to perform operation\"}";
 

@@ -7,6 +7,7 @@ import io.defradb.node.testing.StaffNode;
 import io.defradb.node.testing.TestNodes;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Without node access control everybody administers a node, but learns no protected value by it.
  */
+@Tag("slow")
 class ProtectedAdministrationTest {
   private static final String PEER =
       "'Info':{'ID':'12D3KooWP7Jv2ez769pg5ZMFxLNeotfVhxYajm4G8EYBuxoFhte4','Addrs':['/ip4/127.0.0.1/tcp/1']}";

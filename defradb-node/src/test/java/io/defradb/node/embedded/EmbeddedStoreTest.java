@@ -12,10 +12,12 @@ import io.defradb.node.testing.TestNodes;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node and a program with an embedded database use the same folder, one after the other. */
+@Tag("slow")
 class EmbeddedStoreTest {
   private static final String ALL = "{ Island(order: {name: ASC}) { name inhabitants } }";
 

@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Uses collections and other APIs inside a transaction that were opened outside it. */
 @ParameterizedClass(name = "remote: {0}")
 @ValueSource(booleans = {false, true})
+@Tag("slow")
 class ObjectTransactionsTest extends ObjectStoreTests {
   @Parameter boolean isRemote;
 

@@ -12,10 +12,12 @@ import io.defradb.node.testing.TestNodes;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Encrypted documents on nodes connected over sockets. Keys are sent to peers that may read. */
+@Tag("slow")
 class EncryptedReplicationTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -13,6 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Defects of the reference node that this node must not have: it returns a defined response instead
  * of crashing, varying or an empty status 500. They are listed in docs/reference/differences.md.
  */
+@Tag("slow")
 class ReferenceFaultsTest {
   private static final Pattern CID = Pattern.compile("bafy[a-z2-7]+");
   private static final Pattern DOC_ID = Pattern.compile("bae-[0-9a-f-]+");

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A write is on the disk when a reader learns its position, or a sink its result. Each test has
  * several rounds, so that the periodic sync cannot explain the outcome.
  */
+@Tag("slow")
 class SyncedReadersTest {
   private static final int ROUNDS = 8;
 

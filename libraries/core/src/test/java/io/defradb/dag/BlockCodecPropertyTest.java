@@ -12,8 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
+@Tag("slow")
 class BlockCodecPropertyTest {
   @ParameterizedTest
   @Seeds(first = 11, count = 3)

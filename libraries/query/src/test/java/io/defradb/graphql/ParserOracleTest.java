@@ -22,12 +22,14 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
  * The parser accepts, rejects and understands the same texts as another implementation of GraphQL.
  */
+@Tag("slow")
 class ParserOracleTest {
   private static final String RICH =
       "query Q($a: [Int!]! = [1 2], $b: T @d) @explain(kind: debug) { x: T(f: {i: {_gt: $a}, l: [1,"

@@ -35,12 +35,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
  * Compares the documents that random filters match with the rows that H2 selects. A seed has its
  * own documents. {@code -Dfilters.seeds=400} runs more seeds, {@code -Dfilters.seed=17} one.
  */
+@Tag("slow")
 class FilterOracleTest {
   private static final int DOCUMENTS = 24;
   private static final int FILTERS = 50;

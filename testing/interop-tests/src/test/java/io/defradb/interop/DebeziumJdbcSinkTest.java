@@ -24,6 +24,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.PluginMetrics;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * has no upsert for the embedded database, so one of its tasks inserts new rows, and another one
  * updates and deletes.
  */
+@Tag("slow")
 class DebeziumJdbcSinkTest {
   private static final TopicPartition PARTITION = new TopicPartition("defra.User", 0);
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * after}, {@code u} to -U of {@code before} and +U of {@code after}, {@code d} to -D of {@code
  * before}, and ignores tombstones. It rejects updates and deletes without {@code before}.
  */
+@Tag("slow")
 class FlinkShapeTest {
   @TempDir Path folder;
 

@@ -16,10 +16,12 @@ import java.util.Optional;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.bson.BsonDocument;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the writes that MongoDB's sink creates with its handler for Debezium's events. */
+@Tag("slow")
 class MongoHandlerTest {
   @TempDir Path folder;
 

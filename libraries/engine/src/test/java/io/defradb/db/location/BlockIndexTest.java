@@ -35,10 +35,12 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Compares the index with a model, under removals, failed writes, crashes and old snapshots. */
+@Tag("slow")
 class BlockIndexTest {
   private static final int TABLE_SIZE = 700;
 

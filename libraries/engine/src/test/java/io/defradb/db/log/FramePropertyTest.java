@@ -27,9 +27,11 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
+@Tag("slow")
 class FramePropertyTest {
   private Random random = new Random(1);
   private final List<Cid> cids = new ArrayList<>(List.of(Cid.of(Cid.RAW, new byte[0])));

@@ -16,12 +16,14 @@ import io.defradb.replication.testing.SimulatedNode.Proof;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A push that meets a deletion is a loss, unless it only repeats a delivered write. */
+@Tag("slow")
 class RepeatedPushTest {
   private static final String READING = "Reading";
 

@@ -28,11 +28,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The status of a replicator is clean only if its peer shows the data. */
+@Tag("slow")
 class ReplicationProblemsTest {
   private static final String SDL =
       "type Reading { n: Int stock: Int @crdt(type: pncounter) }" + ProtectedNotes.SDL;

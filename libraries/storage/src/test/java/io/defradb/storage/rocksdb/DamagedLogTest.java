@@ -37,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Damages the write-ahead log in copies of an open store, which equal the folder after a kill. Use
  * {@code -Dlog.seeds=2000} for more random damage, and {@code -Dlog.seed=17} for one seed.
  */
+@Tag("slow")
 class DamagedLogTest {
   private static final int FLUSHED = 5;
   private static final int WRITES = 25;

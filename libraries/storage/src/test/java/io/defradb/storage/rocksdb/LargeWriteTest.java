@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The data left by a process that ends in the middle of a large write. */
+@Tag("slow")
 class LargeWriteTest {
   private static final ColumnFamily ONE = new ColumnFamily("one", 1, ColumnFamily.Access.SCAN);
   private static final ColumnFamily OTHER = new ColumnFamily("other", 2, ColumnFamily.Access.POINT);

@@ -8,8 +8,10 @@ import io.defradb.storage.rocksdb.RocksDbStore;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class SealedRocksDbStoreTest extends KeyValueStoreContract {
   @TempDir Path directory;
 

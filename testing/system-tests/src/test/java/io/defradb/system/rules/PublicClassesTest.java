@@ -25,6 +25,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import javassist.NotFoundException;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * jar declares the public classes of one release. {@code -Dpublic.release=VERSION} adds a jar with
  * the {@link PublicApi} of this build. Stored jars are never replaced.
  */
+@Tag("slow")
 class PublicClassesTest {
   private static final Path RELEASES = Path.of("src/test/resources/public/classes");
   private static final String CLASS_PATH =

@@ -18,10 +18,12 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A sink receives records again that its node has already counted. */
+@Tag("slow")
 class SinkPositionTest {
   private static final TopicPartition PARTITION = new TopicPartition("visits", 0);
 

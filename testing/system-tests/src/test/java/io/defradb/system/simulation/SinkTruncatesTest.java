@@ -10,11 +10,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A sink follows the truncate of a table on request, once and in order. */
+@Tag("slow")
 class SinkTruncatesTest extends SharedNode {
   private static final String ENABLED = "auto.create=true;truncate.enabled=true";
 

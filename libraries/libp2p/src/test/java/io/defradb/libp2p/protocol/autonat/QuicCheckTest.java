@@ -15,9 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks of QUIC addresses among own hosts, on the loopback interface. */
+@Tag("slow")
 class QuicCheckTest {
   private final TcpHosts hosts = new TcpHosts();
   private final NetworkHost server = hosts.host("server");

@@ -25,9 +25,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates nodes in one process, with one seeded schedule. */
+@Tag("slow")
 class BitswapSimulationTest {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 

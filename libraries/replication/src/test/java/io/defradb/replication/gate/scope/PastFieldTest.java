@@ -8,9 +8,11 @@ import io.defradb.document.Value;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.testing.RetentionNodes;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The past values of a field come only from blocks that are applied. */
+@Tag("slow")
 class PastFieldTest extends RetentionNodes {
   @Test
   void givenCutBlocksThatArePendingAgain_whenRewound_thenTheValueIsUnknown() {

@@ -20,9 +20,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
+@Tag("slow")
 class ReplicatorsTest {
   private static final String SDL =
       "type User { name: String n: Int @crdt(type: pncounter) } type Event @branchable { t: String"

@@ -22,8 +22,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class EncryptedCommitsTest {
   private static final String SDL = "type User @branchable { name: String }";
   private static final int KEYS_MAX = 1_000;
