@@ -213,7 +213,12 @@ class KeysAndLinksModelTest {
                     .formatted(
                         key,
                         any("", "filter: " + filter(1)),
-                        any("", "", "order: {" + key + ": DESC}", "order: {n: ASC}"),
+                        any(
+                            "",
+                            "",
+                            "order: {" + key + ": DESC}",
+                            "order: {n: ASC}",
+                            "order: {%s: %s} limit: 2".formatted(key, any("ASC", "DESC"))),
                         any(
                             "",
                             "_min(_group: {field: at})",

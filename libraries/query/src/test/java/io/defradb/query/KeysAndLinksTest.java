@@ -129,6 +129,9 @@ class KeysAndLinksTest {
           84  | Reading(groupBy: [meter], order: {meter: ASC}) {_min(_group: {field: at}) _max(_group: {field: at})}
           74  | Reading(groupBy: [meter], order: {meter: ASC}, filter: {at: {_lt: 50}}) {_max(_group: {field: at})}
           74  | Reading(groupBy: [meter], order: {meter: DESC}) {meter}
+          67  | Reading(groupBy: [meter], order: {meter: DESC}, offset: 1, limit: 2) {meter _group(order: {at: DESC}, limit: 1) {n}}
+          70  | Reading(groupBy: [site], order: {site: {name: DESC}}) {site {name} _group(order: {n: DESC}, limit: 1) {n}}
+          74  | Reading(groupBy: [meter], order: {_alias: {first: ASC}}, filter: {at: {_ge: 0}}) {meter first: _min(_group: {field: n, order: {at: ASC}, limit: 1})}
           """)
   void givenAKeyOrLink_whenQueried_thenAboutTheResultIsRead(int readsMax, String fields) {
     shared.check("{" + fields + "}"); // the first query has the order built

@@ -35,6 +35,8 @@ final class GroupTable implements AutoCloseable {
     /** Its first row among the deciding rows, if these are sorted. */
     RowComparator.@Nullable Entry first;
 
+    private boolean isFinished;
+
     private Group(GroupRow row, List<MemberCollector> collectors, long position) {
       this.row = row;
       this.collectors = collectors;
@@ -42,7 +44,10 @@ final class GroupTable implements AutoCloseable {
     }
 
     Row finish() {
-      collectors.forEach(MemberCollector::finish);
+      if (!isFinished) {
+        isFinished = true;
+        collectors.forEach(MemberCollector::finish);
+      }
       return row;
     }
   }

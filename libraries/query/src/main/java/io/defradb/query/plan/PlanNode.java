@@ -170,14 +170,22 @@ public sealed interface PlanNode {
    * @param source the members of all groups
    * @param uses those of the group, each over {@code source} and with a limit
    * @param fallback returns the same groups from all members
+   * @param sortKeys those of the sort that follows, if any
+   * @param groupsWanted the number of first groups of that sort that are needed; 0: all
    */
   record GroupHeads(
       List<ValueRange> ranges,
       int fields,
       RowSelection source,
       List<MemberUse> uses,
-      Group fallback)
+      Group fallback,
+      List<SortKey> sortKeys,
+      long groupsWanted)
       implements PlanNode {
+    public GroupHeads sortedBy(List<SortKey> keys, long wanted) {
+      return new GroupHeads(ranges, fields, source, uses, fallback, keys, wanted);
+    }
+
     @Override
     public Kind kind() {
       return Kind.GROUP_HEADS;

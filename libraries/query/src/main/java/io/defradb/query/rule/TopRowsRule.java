@@ -22,7 +22,9 @@ final class TopRowsRule implements PlanRule {
       return new PlanNode.Limit(
           first(limit.offset() + limit.limit(), limit.source()), limit.offset(), limit.limit());
     }
-    return node;
+    return node instanceof PlanNode.Sort sort && sort.source() instanceof PlanNode.GroupHeads
+        ? top(sort.rowsWanted(), sort)
+        : node;
   }
 
   private static PlanNode first(long wanted, PlanNode rows) {
@@ -37,10 +39,12 @@ final class TopRowsRule implements PlanRule {
   }
 
   private static PlanNode.Sort top(long wanted, PlanNode.Sort sort) {
-    PlanNode source =
-        sort.source() instanceof PlanNode.Group group && arriveInOrder(group, sort)
-            ? group.endingAt(Math.min(wanted, Integer.MAX_VALUE) + FURTHER_GROUPS)
-            : sort.source();
+    PlanNode source = sort.source();
+    if (source instanceof PlanNode.GroupHeads heads) {
+      source = heads.sortedBy(sort.keys(), wanted);
+    } else if (source instanceof PlanNode.Group group && arriveInOrder(group, sort)) {
+      source = group.endingAt(Math.min(wanted, Integer.MAX_VALUE) + FURTHER_GROUPS);
+    }
     return new PlanNode.Sort(source, sort.keys(), wanted);
   }
 
