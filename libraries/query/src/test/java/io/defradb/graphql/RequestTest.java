@@ -229,6 +229,15 @@ class RequestTest {
   }
 
   @Test
+  void givenAFloatField_whenTheVariableHasTheTypeOfTheSdl_thenItIsAccepted() {
+    Request request =
+        request("query($p: Float!){U(filter: {pts: {_gt: $p}}){name}}", Map.of("p", 0.1));
+
+    assertThat(((Select) request.fields().get(0)).filter())
+        .isEqualTo(on("pts", "_gt", new Value.Float64(0.1)));
+  }
+
+  @Test
   void givenADefault_whenTheVariableIsAbsent_thenItIsUsed() {
     String query = "query($a: Int = 50){U(filter: {age: {_lt: $a}}){name}}";
     assertThat(((Select) request(query, Map.of()).fields().get(0)).filter())

@@ -13,9 +13,14 @@ import org.jspecify.annotations.Nullable;
  */
 record VariableUse(String name, @Nullable TypeRef expected) {
 
-  /** The other types that fit those of decimals, so that requests survive a declaration. */
-  private static final Map<String, Set<String>> FOR_DECIMALS =
+  /**
+   * The other types that fit a type. SDL calls a Float64 a Float, and requests must survive the
+   * declaration of a decimal.
+   */
+  private static final Map<String, Set<String>> ALTERNATIVES =
       Map.of(
+          "Float64",
+          Set.of("Float"),
           "Decimal",
           Set.of("String", "Int"),
           "DecimalOperatorBlock",
@@ -34,6 +39,6 @@ record VariableUse(String name, @Nullable TypeRef expected) {
       return given instanceof TypeRef.ListOf own && isFitting(own.element(), list.element());
     }
     return given.equals(expected)
-        || FOR_DECIMALS.getOrDefault(expected.baseName(), Set.of()).contains(given.toString());
+        || ALTERNATIVES.getOrDefault(expected.baseName(), Set.of()).contains(given.toString());
   }
 }
