@@ -170,7 +170,7 @@ final class ExportCommand {
     List<Field> fields = new ArrayList<>();
     for (String name : call.list("fields").stream().distinct().toList()) {
       Field field =
-          name.equals(Target.DOC_ID) ? new Field(name, FieldKind.ID, null) : target.field(name);
+          name.equals(Target.DOC_ID) ? new Field(name, FieldKind.ID, null) : target.fieldOf(name);
       if (field == null) {
         throw new CommandException(
             "%s has no field %s. Its fields are: %s"

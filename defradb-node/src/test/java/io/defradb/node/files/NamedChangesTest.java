@@ -113,7 +113,7 @@ class NamedChangesTest {
     files.load("Till", "site,no\nnorth,1\n", "").ok();
     String deal = "buyer_id,till_id\n007,\"{\"\"site\"\":\"\"north\"\",\"\"no\"\":1}\"\n";
     files.load("Deal", deal, "").ok();
-    String command = "client export --format csv --fields buyer_id,till_id -c Deal";
+    String command = "client export --format csv --fields buyer,till_id -c Deal";
     assertThat(files.cli.run(command).ok().err())
         .contains("--relations key writes the no of Buyer");
     assertThat(text(files.cli.run(command + " --relations key").ok())).isEqualTo(deal);
