@@ -29,7 +29,7 @@ class TimeSeriesPagesTest {
     node.addSchema(
         """
         type Airport { code: String @key  flights: [Flight] }
-        type Flight @key(fields: ["origin", "at", "gate"]) { origin: Airport  at: DateTime @index  gate: Int }
+        type Flight @key(fields: ["origin", "at", "gate"]) { origin: Airport  at: DateTime @index  gate: Int @index }
         """);
     node.mutate("create_Airport(input: {code: \"ORD\"}) {code}");
     airport =
@@ -62,6 +62,8 @@ class TimeSeriesPagesTest {
           """
           100 | Flight(filter: {origin_id: {_eq: ORD}, _or: [{at: {_lt: NOON}}, {at: {_eq: NOON}, _docID: {_lt: "bae-8"}}]}, order: [{at: DESC}, {_docID: DESC}], limit: 20) {gate}
           100 | Flight(filter: {origin_id: {_eq: ORD}, _or: [{at: {_gt: NOON}}, {at: {_eq: NOON}, _docID: {_gt: "bae-8"}}]}, order: [{at: ASC}, {_docID: ASC}], limit: 20) {gate}
+          100 | Flight(filter: {_or: [{at: {_lt: NOON}}, {at: {_eq: NOON}, gate: {_lt: 1393}}]}, order: [{at: DESC}, {gate: DESC}], limit: 20) {gate}
+          100 | Flight(filter: {at: {_ge: NOON}, _or: [{at: {_gt: NOON}}, {at: {_eq: NOON}, gate: {_gt: 1393}}]}, order: [{at: ASC}, {gate: ASC}], limit: 20) {gate}
           460 | Flight(groupBy: [at], bucket: {unit: DAY}, order: {at: DESC}, limit: 3) {at _count(_group: {})}
           460 | Flight(groupBy: [at], bucket: {unit: DAY}, order: {at: DESC}, offset: 1, limit: 2) {at _group(order: {gate: DESC}, limit: 1) {gate}}
           90  | Flight(groupBy: [at], order: {at: DESC}, limit: 2) {at _sum(_group: {field: gate})}

@@ -85,23 +85,34 @@ final class IndexOrderRule implements PlanRule {
 
   /**
    * An equality without an order is sorted in memory, such as the rest of a page's last value. It
-   * also replaces a wider range that is sorted only by DocID, such as all children of a parent.
+   * also replaces a wider range that is sorted only by DocID, such as all children of a parent, or only
+   * by the key that breaks the ties of a page.
    */
   private static List<PlanNode.OrderedPart> ofBranch(
       PlanNode.Scan scan, PlanNode.Sort sort, RowCondition condition, int max) {
     List<PlanNode.OrderedPart> ordered = best(scan, sort, condition, max);
     ValueRange range = ordered.isEmpty() ? null : ordered.get(0).range();
-    if (range != null && range.isRestricted() && range.equal().size() < range.fields().size()) {
+    var filter = new FilterRanges(condition);
+    int first = GroupHeadsRule.firstField(RowSelection.of(sort));
+    boolean isTieIgnored =
+        filter.constantFields().contains(first) && range != null && !requires(range, first);
+    if (!isTieIgnored
+        && range != null
+        && range.isRestricted()
+        && range.equal().size() < range.fields().size()) {
       return ordered;
     }
     int required = range == null ? 0 : range.equal().size();
-    return new FilterRanges(condition)
-        .of(scan, 1).stream()
+    return filter.of(scan, 1).stream()
             .flatMap(List::stream)
-            .filter(it -> it.equal().size() > required)
+            .filter(it -> isTieIgnored ? requires(it, first) : it.equal().size() > required)
             .max(Comparator.comparingInt(it -> it.equal().size()))
             .map(it -> List.of(new PlanNode.OrderedPart(it, List.of(), condition)))
             .orElse(range != null && range.isRestricted() ? ordered : List.of());
+  }
+
+  private static boolean requires(ValueRange range, int field) {
+    return range.fields().subList(0, range.equal().size()).contains(field);
   }
 
   /** Returns the ranges of the order that has the most required values, and then the most keys. */
