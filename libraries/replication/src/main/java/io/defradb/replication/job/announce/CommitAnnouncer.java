@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes this node's new commits to subscribing peers on the pub/sub topics of their document
@@ -65,6 +66,10 @@ public final class CommitAnnouncer implements AutoCloseable {
 
   /** A message about a document or collection, with its receivers. */
   private record Announcement(String id, Bytes message, Predicate<PeerId> isRecipient) {}
+
+  /** A commit of this node, with the earlier commits that its announcement brings along. */
+  private record OwnCommit(
+      DirectAnnouncements.Change change, boolean isOpenToAll, Set<Cid> unannounced) {}
 
   /** Creates an announcer that starts with the next commit. */
   public CommitAnnouncer(
@@ -117,30 +122,26 @@ public final class CommitAnnouncer implements AutoCloseable {
 
   private CompletionStage<Outcome> run() {
     List<DirectAnnouncements.Change> changes = new ArrayList<>();
-    Outcome outcome = read(changes);
-    List<Announcement> messages = List.copyOf(batch);
-    batch.clear();
-    CompletableFuture<Void> all =
-        publish(connectedSubscribers.rules().allowsBroadcast() ? messages : List.of());
-    return (changes.isEmpty() ? all : all.thenCompose(done -> direct.announce(changes)))
-        .handle((done, failure) -> outcome);
+    List<OwnCommit> own = new ArrayList<>();
+    RuntimeException failure = read(changes, own);
+    CompletionStage<Void> published = publishSubscribed(own);
+    return (changes.isEmpty() ? published : published.thenCompose(done -> direct.announce(changes)))
+        .handle((done, unsent) -> failure == null ? next() : Outcome.failed(failure));
   }
 
-  private CompletableFuture<Void> publish(List<Announcement> messages) {
-    return CompletableFuture.allOf(
-        messages.stream()
-            .map(one -> topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture())
-            .toArray(CompletableFuture[]::new));
-  }
-
-  /** Collects the commits to announce. Those before a failure are still announced. */
-  private Outcome read(List<DirectAnnouncements.Change> changes) {
+  /** Collects the commits to announce, and returns any failure. Earlier commits are still sent. */
+  private @Nullable RuntimeException read(
+      List<DirectAnnouncements.Change> changes, List<OwnCommit> own) {
     try {
       throttle.takeDue(loop.nanoTime()).forEach(this::announceHeldBack);
-      readLog(changes);
+      readLog(changes, own);
+      return null;
     } catch (RuntimeException failure) {
-      return Outcome.failed(failure);
+      return failure;
     }
+  }
+
+  private Outcome next() {
     Duration delay =
         newest - seen.get() >= BATCH
             ? Duration.ZERO
@@ -148,15 +149,11 @@ public final class CommitAnnouncer implements AutoCloseable {
     return delay == null ? Outcome.DONE : new Outcome.Repeat(delay);
   }
 
-  private void readLog(List<DirectAnnouncements.Change> changes) {
+  private void readLog(List<DirectAnnouncements.Change> changes, List<OwnCommit> own) {
     if (skipUnheard()) {
       return;
     }
-    // Direct announcements sync the log themselves, if anybody subscribes.
-    try (Transaction transaction =
-            connectedSubscribers.rules().allowsBroadcast()
-                ? database.beginSynced()
-                : database.begin(true);
+    try (Transaction transaction = database.begin(true);
         LogReader.Entries entries = transaction.log().after(seen.get())) {
       LogEntry next = entries.next();
       for (int i = 0; i < BATCH && next != null; i++) {
@@ -175,11 +172,41 @@ public final class CommitAnnouncer implements AutoCloseable {
           changes.add(
               new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
         } else if (collection != null && !(entry.origin() instanceof Origin.Remote)) {
-          announce(transaction, entry, collection, audience == PeerRules.Audience.EVERYBODY);
+          own.add(
+              new OwnCommit(
+                  new DirectAnnouncements.Change(collection.collectionId(), entry),
+                  audience == PeerRules.Audience.EVERYBODY,
+                  Set.copyOf(unannounced)));
         }
         unannounced.clear();
       }
     }
+  }
+
+  /** Reads blocks and syncs the disk only for the commits that have a subscriber. */
+  private CompletionStage<Void> publishSubscribed(List<OwnCommit> own) {
+    if (own.isEmpty()) {
+      return publish(own);
+    }
+    return topics
+        .subscribers(own.stream().flatMap(it -> it.change.ids()).toList())
+        .thenApply(found -> own.stream().filter(it -> it.change.isSubscribed(found)).toList())
+        .thenComposeAsync(this::publish, direct.workers());
+  }
+
+  private CompletionStage<Void> publish(List<OwnCommit> own) {
+    if (!own.isEmpty()) {
+      try (Transaction transaction = database.beginSynced()) {
+        own.forEach(it -> announce(transaction.commits(), it));
+      }
+    }
+    List<Announcement> messages =
+        connectedSubscribers.rules().allowsBroadcast() ? List.copyOf(batch) : List.of();
+    batch.clear();
+    return CompletableFuture.allOf(
+        messages.stream()
+            .map(one -> topics.publish(one.id, one.message, one.isRecipient).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
   }
 
   /**
@@ -194,20 +221,19 @@ public final class CommitAnnouncer implements AutoCloseable {
         && next.heads().contains(entry.cid());
   }
 
-  private void announce(
-      Transaction transaction, LogEntry entry, CollectionVersion collection, boolean isOpenToAll) {
+  private void announce(CommitReader commits, OwnCommit own) {
+    LogEntry entry = own.change.entry();
     boolean hasSlowPeers = connectedSubscribers.hasSlowPeers();
-    boolean isWithParts = isOpenToAll && !hasSlowPeers; // slow peers request every block anyway
-    CommitReader commits = transaction.commits();
+    boolean isWithParts = own.isOpenToAll && !hasSlowPeers; // slow peers request every block anyway
     for (Cid cid : commitsOf(entry)) {
       Bytes block = commits.raw(cid);
       if (block != null) {
         List<Bytes> below =
             isWithParts
-                ? BundledBlocks.ofTopic(commits, cid, unannounced::contains).blocks()
+                ? BundledBlocks.ofTopic(commits, cid, own.unannounced::contains).blocks()
                 : List.of();
-        var log = new PushLog(entry.docId(), cid, collection.collectionId(), self, block, below);
-        announceThrottled(log, isOpenToAll, hasSlowPeers);
+        var log = new PushLog(entry.docId(), cid, own.change.collectionId(), self, block, below);
+        announceThrottled(log, own.isOpenToAll, hasSlowPeers);
       }
     }
   }

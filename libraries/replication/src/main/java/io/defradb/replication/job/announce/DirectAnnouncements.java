@@ -9,7 +9,6 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.protocol.topic.CommitTopics;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Informs subscribers of new commits by pushes instead of gossip, if only readers may learn of
@@ -39,17 +39,24 @@ record DirectAnnouncements(
       DocId docId = entry.docId();
       return docId == null ? collectionId : docId.text();
     }
+
+    /** Returns the IDs by which a peer can subscribe to this change. */
+    Stream<String> ids() {
+      return Stream.of(collectionId, chain());
+    }
+
+    boolean isSubscribed(Function<String, Set<PeerId>> subscribers) {
+      return ids().anyMatch(id -> !subscribers.apply(id).isEmpty());
+    }
   }
 
   /** Completes when the pushes are scheduled. */
   CompletionStage<Void> announce(List<Change> changes) {
-    Set<String> ids = new HashSet<>();
-    changes.forEach(change -> Collections.addAll(ids, change.collectionId, change.chain()));
     return topics
-        .subscribers(ids)
+        .subscribers(changes.stream().flatMap(Change::ids).toList())
         .thenCompose(
             found ->
-                ids.stream().allMatch(id -> found.apply(id).isEmpty())
+                changes.stream().noneMatch(it -> it.isSubscribed(found))
                     ? CompletableFuture.completedFuture(null)
                     : CompletableFuture.runAsync(() -> push(changes, found), workers));
   }

@@ -183,6 +183,47 @@ class CommitAnnouncerTest {
     assertThat(audience.logs()).extracting(PushLog::height).contains(201L);
   }
 
+  @Test
+  void givenAPeerThatDoesNotSubscribe_whenCommitted_thenOnlyTheLogIsRead() {
+    Node teller = node("c");
+    hosts.await(teller.host.connect(MemoryHosts.addresses(node("d").host)));
+    var database = new Counting(replica.database(), new AtomicInteger());
+    new CommitAnnouncer(
+        database,
+        new CommitTopics(teller.topics, "", peer -> true),
+        teller.host.id(),
+        replica.events(),
+        new Scheduler(teller.host.loop(), teller.host.loop(), new Random(1)),
+        audience);
+
+    replica.create("User", "{\"name\":\"Bob\"}", EncryptionChoice.NONE);
+    settle();
+
+    assertThat(database.syncs()).hasValue(0);
+  }
+
+  /** A database that counts the transactions that wait for the disk. */
+  private record Counting(Database database, AtomicInteger syncs) implements Database {
+    @Override
+    public Transaction beginSynced() {
+      syncs.incrementAndGet();
+      return database.beginSynced();
+    }
+
+    @Override
+    public Transaction begin(boolean isReadOnly) {
+      return database.begin(isReadOnly);
+    }
+
+    @Override
+    public Transaction begin(Origin origin) {
+      return database.begin(origin);
+    }
+
+    @Override
+    public void close() {}
+  }
+
   /** A database that fails to open a given number of transactions. */
   private record Busy(Database database, AtomicInteger left) implements Database {
     @Override
