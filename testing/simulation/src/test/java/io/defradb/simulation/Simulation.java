@@ -1,5 +1,6 @@
 package io.defradb.simulation;
 
+import io.defradb.db.verify.Finding;
 import io.defradb.simulation.feature.Feature;
 import io.defradb.simulation.judge.Judge;
 import io.defradb.simulation.judge.Statuses;
@@ -113,7 +114,9 @@ final class Simulation {
     pass(LOOK.multipliedBy(2));
     settle();
     judge.compareWithCheck(verdict);
-    world.running().forEach(member -> member.node.assertIntact());
+    Predicate<Finding> isSharedKey =
+        it -> it.kind() == Finding.Kind.RULE && verdict.isKeyShared(it.subject());
+    world.running().forEach(member -> member.node.assertIntact(isSharedKey));
   }
 
   /** The steps of omitted features pass idly, so that the other features act at the same times. */

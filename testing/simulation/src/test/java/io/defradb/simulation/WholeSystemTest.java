@@ -148,6 +148,30 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
+  void givenAnEvictedCommit_whenASummaryHasReplacedIt_thenTheCheckAgreesWithTheStatus() {
+    Simulation.Result result =
+        Simulation.run(
+            9100623,
+            Catalog.parse(
+                "writes,keys,counters,filters,moves,deletes,protected_fields,joins,narrower_flows,evictions,cuts,fetches,erasures,kills,partitions,slow_links,power_cuts,restores,reinstallations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  @Tag("long")
+  void givenARestoredHub_whenALostDocumentReturnsAfterItsKeyWasUsed_thenTheStatusNamesIt() {
+    Simulation.Result result =
+        Simulation.run(
+            9100693,
+            Catalog.parse(
+                "source,writes,new_key,used_documents,moves,stray_writes,cuts,fetches,partitions,slow_links,power_cuts,restores,lake,compactions,truncations,lost_tails"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAFilteredSource_whenARestoredHubGetsACreationWithItsMoveOut_thenTheRowIsDeleted() {
     Simulation.Result result =
         Simulation.run(

@@ -58,6 +58,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -470,8 +471,14 @@ public class SimulatedNode {
 
   /** Verifies the content of the node's store. */
   public void assertIntact() {
+    assertIntact(any -> false);
+  }
+
+  /** Verifies the content of the node's store, in which some findings are right. */
+  public void assertIntact(Predicate<Finding> isExpected) {
     List<Finding> findings = new ArrayList<>();
     new Verifier(findings::add, 0).checkContent(replica().storeDatabase());
+    findings.removeIf(isExpected);
     assertThat(findings).as("damage of %s", name).isEmpty();
   }
 

@@ -75,8 +75,8 @@ public record NewKey(World world, Dice dice) implements Feature {
       boolean isPart = copy.type().name.equals(PART) && !copy.isDeleted();
       Copy other = isPart ? byKey.put(copy.values().get(SKU), copy) : null;
       if (other != null) {
-        verdict.allowAlarm(copy.type(), copy.docId());
-        verdict.allowAlarm(other.type(), other.docId());
+        verdict.allowSharedKey(copy);
+        verdict.allowSharedKey(other);
         if (!new Statuses(world).mentions(PART)) {
           verdict.fail("a key has two documents silently", "%s and %s", copy, other);
         }

@@ -95,6 +95,10 @@ record CheckAgreement(World world, Verdict verdict) {
                 .filter(
                     it ->
                         it.kind() != CheckReport.Kind.UNVERIFIED || !world.setup.areHubsForgetting)
+                .filter(
+                    it ->
+                        it.kind() != CheckReport.Kind.LOST
+                            || !verdict.isKeeperAlarmAllowed(comparison.member(), it.docId()))
                 .allMatch(finding -> verdict.isAlarmAllowed(report.collection(), finding.docId()))
             && (report.unverified().isEmpty()
                 || verdict.isAnyAlarmAllowed()

@@ -23,6 +23,7 @@ public final class Verdict {
   private final List<Violation> violations = new ArrayList<>();
   private final Map<String, Set<String>> troubled = new HashMap<>();
   private final List<Allowance> allowances = new ArrayList<>();
+  private final Set<String> sharedKeys = new HashSet<>();
   private final Set<Member> blocked = new HashSet<>();
   private final Set<Member> outdated = new HashSet<>();
   private final List<Write> missing = new ArrayList<>();
@@ -61,6 +62,24 @@ public final class Verdict {
     long unnamed =
         earlier.stream().mapToLong(it -> it.count() - it.samples().size()).max().orElse(0);
     return entry.count() <= docIds.size() + unnamed && docIds.containsAll(entry.samples());
+  }
+
+  /** Returns whether a member's check may repeat that no keeper has the commit of a write. */
+  boolean isKeeperAlarmAllowed(String member, String docId) {
+    return allowances.stream()
+        .filter(it -> it.member.name.equals(member) && it.write.docId().text().equals(docId))
+        .anyMatch(it -> it.reasons.contains(Reason.KEEPER_LOST.label()));
+  }
+
+  /** Notes a document that shares its key with another document, as the status says. */
+  public void allowSharedKey(Copy copy) {
+    allowAlarm(copy.type(), copy.docId());
+    sharedKeys.add(copy.type().name + " " + copy.docId());
+  }
+
+  /** Returns whether a document, named by its collection and DocID, shares its key. */
+  public boolean isKeyShared(String subject) {
+    return sharedKeys.contains(subject);
   }
 
   boolean isAlarmAllowed(String collection, String docId) {
