@@ -85,8 +85,8 @@ final class IndexOrderRule implements PlanRule {
 
   /**
    * An equality without an order is sorted in memory, such as the rest of a page's last value. It
-   * also replaces a wider range that is sorted only by DocID, such as all children of a parent, or only
-   * by the key that breaks the ties of a page.
+   * also replaces a wider range that is sorted only by DocID, such as all children of a parent, or
+   * only by the key that breaks the ties of a page.
    */
   private static List<PlanNode.OrderedPart> ofBranch(
       PlanNode.Scan scan, PlanNode.Sort sort, RowCondition condition, int max) {
@@ -104,11 +104,11 @@ final class IndexOrderRule implements PlanRule {
     }
     int required = range == null ? 0 : range.equal().size();
     return filter.of(scan, 1).stream()
-            .flatMap(List::stream)
-            .filter(it -> isTieIgnored ? requires(it, first) : it.equal().size() > required)
-            .max(Comparator.comparingInt(it -> it.equal().size()))
-            .map(it -> List.of(new PlanNode.OrderedPart(it, List.of(), condition)))
-            .orElse(range != null && range.isRestricted() ? ordered : List.of());
+        .flatMap(List::stream)
+        .filter(it -> isTieIgnored ? requires(it, first) : it.equal().size() > required)
+        .max(Comparator.comparingInt(it -> it.equal().size()))
+        .map(it -> List.of(new PlanNode.OrderedPart(it, List.of(), condition)))
+        .orElse(range != null && range.isRestricted() ? ordered : List.of());
   }
 
   private static boolean requires(ValueRange range, int field) {
