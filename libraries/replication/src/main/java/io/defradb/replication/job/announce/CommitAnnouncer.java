@@ -22,10 +22,12 @@ import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +62,12 @@ public final class CommitAnnouncer implements AutoCloseable {
 
   /** The messages of the current run. */
   private final List<Announcement> batch = new ArrayList<>();
+
+  /** The commits that were read and have no message yet. They wait for a retry after a failure. */
+  private final Queue<OwnCommit> unbuilt = new ArrayDeque<>();
+
+  /** The last failure of the current run. */
+  private @Nullable RuntimeException failure;
 
   private final AtomicLong seen = new AtomicLong();
   private volatile long newest;
@@ -122,22 +130,23 @@ public final class CommitAnnouncer implements AutoCloseable {
 
   private CompletionStage<Outcome> run() {
     List<DirectAnnouncements.Change> changes = new ArrayList<>();
-    List<OwnCommit> own = new ArrayList<>();
-    RuntimeException failure = read(changes, own);
-    CompletionStage<Void> published = publishSubscribed(own);
+    failure = null;
+    attempt(
+        () -> {
+          throttle.takeDue(loop.nanoTime()).forEach(this::announceHeldBack);
+          readLog(changes);
+        });
+    CompletionStage<Void> published = publishSubscribed();
     return (changes.isEmpty() ? published : published.thenCompose(done -> direct.announce(changes)))
         .handle((done, unsent) -> failure == null ? next() : Outcome.failed(failure));
   }
 
-  /** Collects the commits to announce, and returns any failure. Earlier commits are still sent. */
-  private @Nullable RuntimeException read(
-      List<DirectAnnouncements.Change> changes, List<OwnCommit> own) {
+  /** Runs a step that reads the store. The commits before a failure are still announced. */
+  private void attempt(Runnable step) {
     try {
-      throttle.takeDue(loop.nanoTime()).forEach(this::announceHeldBack);
-      readLog(changes, own);
-      return null;
-    } catch (RuntimeException failure) {
-      return failure;
+      step.run();
+    } catch (RuntimeException e) {
+      failure = e;
     }
   }
 
@@ -149,8 +158,8 @@ public final class CommitAnnouncer implements AutoCloseable {
     return delay == null ? Outcome.DONE : new Outcome.Repeat(delay);
   }
 
-  private void readLog(List<DirectAnnouncements.Change> changes, List<OwnCommit> own) {
-    if (skipUnheard()) {
+  private void readLog(List<DirectAnnouncements.Change> changes) {
+    if (skipUnheard() || !unbuilt.isEmpty()) {
       return;
     }
     try (Transaction transaction = database.begin(true);
@@ -172,7 +181,7 @@ public final class CommitAnnouncer implements AutoCloseable {
           changes.add(
               new DirectAnnouncements.Change(LoggedCollection.id(transaction, entry), entry));
         } else if (collection != null && !(entry.origin() instanceof Origin.Remote)) {
-          own.add(
+          unbuilt.add(
               new OwnCommit(
                   new DirectAnnouncements.Change(collection.collectionId(), entry),
                   audience == PeerRules.Audience.EVERYBODY,
@@ -184,22 +193,32 @@ public final class CommitAnnouncer implements AutoCloseable {
   }
 
   /** Reads blocks and syncs the disk only for the commits that have a subscriber. */
-  private CompletionStage<Void> publishSubscribed(List<OwnCommit> own) {
-    if (own.isEmpty()) {
-      return publish(own);
+  private CompletionStage<Void> publishSubscribed() {
+    if (unbuilt.isEmpty()) {
+      return publish();
     }
     return topics
-        .subscribers(own.stream().flatMap(it -> it.change.ids()).toList())
-        .thenApply(found -> own.stream().filter(it -> it.change.isSubscribed(found)).toList())
-        .thenComposeAsync(this::publish, direct.workers());
+        .subscribers(unbuilt.stream().flatMap(it -> it.change.ids()).toList())
+        .thenComposeAsync(
+            found -> {
+              unbuilt.removeIf(it -> !it.change.isSubscribed(found));
+              attempt(this::buildMessages);
+              return publish();
+            },
+            direct.workers());
   }
 
-  private CompletionStage<Void> publish(List<OwnCommit> own) {
-    if (!own.isEmpty()) {
+  private void buildMessages() {
+    if (!unbuilt.isEmpty()) {
       try (Transaction transaction = database.beginSynced()) {
-        own.forEach(it -> announce(transaction.commits(), it));
+        while (!unbuilt.isEmpty()) {
+          announce(transaction.commits(), unbuilt.remove());
+        }
       }
     }
+  }
+
+  private CompletionStage<Void> publish() {
     List<Announcement> messages =
         connectedSubscribers.rules().allowsBroadcast() ? List.copyOf(batch) : List.of();
     batch.clear();
