@@ -7,7 +7,8 @@ schema: |
   type Reading @key(fields: ["sensor", "at"]) {
     sensor: String
     at: DateTime
-    watts: Int
+    watts: Float
+    generation: Int
   }
 flows:
   - collection: Reading
@@ -19,4 +20,4 @@ mqtt:
     - topic: tele/+sensor/SENSOR
       collection: Reading
       fields: {at: Time, watts: ENERGY.Power}
-      timeZone: UTC
+      timeZone: UTC # needs the command "Timezone 0" on each device; config/mqtt has rules for the factory setting

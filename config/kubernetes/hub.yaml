@@ -62,11 +62,13 @@ spec:
           requests: {storage: 100Gi}
 ---
 # Only the root path is public. Peers connect there, and the HTTP API stays inside the cluster.
+# docs/guide/kubernetes.md has the further settings for the controllers of AWS and Google.
 apiVersion: networking.k8s.io/v1
 kind: Ingress
 metadata:
   name: defradb-hub
 spec:
+  ingressClassName: nginx # the class of your controller
   tls:
     - {hosts: [hub.example.org], secretName: defradb-hub-tls}
   rules:

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-const PROGRAM = process.env.DEFRADB_PROGRAM
+export const PROGRAM = process.env.DEFRADB_PROGRAM
   ?? fileURLToPath(new URL('../../defradb-node/target/defradb/bin/defradb', import.meta.url));
 
 /** Waits until a condition holds; `state` describes the situation if it never does. */
@@ -22,11 +22,11 @@ export class Node {
   #root = mkdtempSync(join(tmpdir(), 'defradb-clients-'));
   #process;
 
-  async start() {
+  async start(...more) {
     this.host ??= `127.0.0.1:${await freePort()}`;
     this.url = `http://${this.host}/api/v0/graphql`;
     const flags = ['--no-keyring', '--no-p2p', '--rootdir', this.#root, '--url', this.host];
-    const started = spawn(PROGRAM, ['start', ...flags], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const started = spawn(PROGRAM, ['start', ...flags, ...more], { stdio: ['ignore', 'ignore', 'pipe'] });
     this.#process = started;
     let log = '';
     started.stderr.on('data', (text) => { log = (log + text).slice(-4000); });

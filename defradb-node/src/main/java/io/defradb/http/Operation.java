@@ -1,6 +1,7 @@
 package io.defradb.http;
 
 import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.json.JsonShape;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,11 @@ public record Operation(
 
   public Operation jsonBody(String schema) {
     return withBody(new Body(JSON, schema, true));
+  }
+
+  /** Describes the body by the shape with which the endpoint parses it. */
+  public Operation jsonBody(JsonShape shape) {
+    return jsonBody(shape.schema());
   }
 
   public Operation textBody(String schema) {

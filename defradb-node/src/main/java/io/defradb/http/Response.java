@@ -26,6 +26,14 @@ public sealed interface Response {
   /** A response without a body: {@code Content-Length: 0}. */
   record Empty(int status) implements Response {}
 
+  /** A successful response without a body, whose header {@code Location} names a new document. */
+  record Created(String location) implements Response {
+    @Override
+    public int status() {
+      return 200;
+    }
+  }
+
   /** A successful response without a body, with a header {@code Defra-Warning} for each warning. */
   record Warned(List<String> warnings) implements Response {
     public Warned {

@@ -7,6 +7,8 @@ import java.util.Locale;
  * the OpenAPI document.
  */
 public enum SharedSchema {
+  /** A document, whose fields depend on its collection. */
+  DOCUMENT("{\"type\":\"object\",\"additionalProperties\":true}"),
   /** A field of an index. */
   INDEXED_FIELD(
       """
@@ -18,10 +20,6 @@ public enum SharedSchema {
        "Name":{"type":"string"},"ID":{"type":"integer","minimum":0,"maximum":4294967295},
        "Fields":{"type":"array","items":{"$ref":"#/components/schemas/indexed_field"}},
        "Unique":{"type":"boolean"}}}"""),
-  INDEX_CREATE_REQUEST(
-      """
-      {"type":"object","properties":{"Name":{"type":"string"},"Unique":{"type":"boolean"},
-       "Fields":{"type":"array","items":{"$ref":"#/components/schemas/indexed_field"}}}}"""),
   COLLECTION_FIELD(
       """
       {"type":"object","required":["Name","Kind","RelationName","DefaultValue","Size"],"properties":{
@@ -41,7 +39,8 @@ public enum SharedSchema {
        "Update":{"type":"string"}}}}}},"IsActive":{"type":"boolean"},
        "IsMaterialized":{"type":"boolean"},"IsBranchable":{"type":"boolean"},
        "IsEmbeddedOnly":{"type":"boolean"},"Key":{"type":"array","items":{"type":"string"}},
-       "Generated":{"type":"array","items":{"type":"string"}},
+       "NotApplied":{"type":"array","items":{"type":"string"}},
+      "Generated":{"type":"array","items":{"type":"string"}},
        "Decimals":{"type":"array","items":{"type":"string"}},
        "LogicalTypes":{"type":"array","items":{"type":"object",
        "properties":{"Name":{"type":"string"},"Type":{"type":"string"}}}},
@@ -57,11 +56,7 @@ public enum SharedSchema {
       """
       {"type":"object","required":["version","schema"],"properties":{
        "version":{"$ref":"#/components/schemas/collection"},
-       "schema":{"$ref":"#/components/schemas/schema"}}}"""),
-  PATCH_SCHEMA_REQUEST(
-      """
-      {"type":"object","properties":{"Patch":{"type":"string"},
-       "SetAsDefaultVersion":{"type":"boolean"},"Migration":{}}}""");
+       "schema":{"$ref":"#/components/schemas/schema"}}}""");
 
   private final String text;
 

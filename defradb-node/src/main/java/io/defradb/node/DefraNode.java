@@ -10,6 +10,7 @@ import io.defradb.event.EventBus;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.fleet.service.FleetServices;
+import io.defradb.fleet.yaml.MqttReader;
 import io.defradb.graphql.GraphqlParser;
 import io.defradb.heap.HeapBudget;
 import io.defradb.heap.HeapLimits;
@@ -30,6 +31,7 @@ import io.defradb.identity.PublicIdentity;
 import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
+import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Replication;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
@@ -353,6 +355,9 @@ public final class DefraNode implements AutoCloseable {
         .addKeyValue("PlaygroundEnabled", config.api().hasConsole())
         .log("Providing HTTP API at " + url);
     LOG.info("Providing GraphQL endpoint at {}/api/v0/graphql", url);
+    if (config.api().hasConsole()) {
+      LOG.info("Providing the console at {}/", url);
+    }
     exposure.warnings().forEach(LOG::warn);
     if (!config.api().logins().isRequired() && databaseServices.hasRoles()) {
       LOG.warn(
@@ -365,9 +370,13 @@ public final class DefraNode implements AutoCloseable {
     Objects.requireNonNull(peers(), "a purge is replacing the network").adopt(connection);
   }
 
-  private void startMqtt() {
+  private @Nullable FleetServices fleetServices() {
     NetworkServices services = network;
-    FleetServices fleet = services == null ? null : services.fleet();
+    return services == null ? null : services.fleet();
+  }
+
+  private void startMqtt() {
+    FleetServices fleet = fleetServices();
     MqttIntake intake =
         MqttSetup.start(config, databaseServices.database(), fleet, keys.identity());
     mqtt = intake;
@@ -589,6 +598,21 @@ public final class DefraNode implements AutoCloseable {
     @Override
     public Optional<MqttIntake> mqtt() {
       return Optional.ofNullable(mqtt);
+    }
+
+    @Override
+    public Map<String, List<MqttIntake.Rejection>> mqttSamples() {
+      return Optional.ofNullable(fleetServices()).map(FleetServices::mqttSamples).orElse(Map.of());
+    }
+
+    @Override
+    public List<MqttIntake.Preview> tryMqtt(
+        String yaml, Map<String, String> labels, String topic, Bytes payload) {
+      MqttReader.Trial trial =
+          yaml.isBlank()
+              ? new MqttReader.Trial(MqttSetup.source(config, fleetServices()), List.of())
+              : MqttReader.parseForTrial(yaml, topic, labels);
+      return MqttSetup.preview(trial, databaseServices.database(), topic, payload);
     }
 
     @Override

@@ -177,7 +177,7 @@ record HttpApiFactory(
         HubEndpoints.all(new FeedMarks(database, feedState::feedId, clock), database, replication));
     endpoints.addAll(IngestEndpoints.all(new Ingest(database, feedState::feedId, clock)));
     endpoints.add(new ClientBatchEndpoint(new ClientIngest(database, clock)));
-    endpoints.addAll(new MqttEndpoints(control::mqtt).all());
+    endpoints.addAll(new MqttEndpoints(control).all());
     endpoints.addAll(BackupEndpoints.all(backups, database, checkpoints));
     endpoints.addAll(BlockEndpoints.all());
     endpoints.addAll(ViewEndpoints.all(editor, views, runner));

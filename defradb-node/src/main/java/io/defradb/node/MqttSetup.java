@@ -10,17 +10,31 @@ import io.defradb.error.ErrorCode;
 import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.fleet.service.FleetServices;
+import io.defradb.fleet.yaml.MqttReader;
 import io.defradb.identity.Identity;
 import io.defradb.mqtt.MqttSubscriber;
+import io.defradb.mqtt.mapping.Message;
+import io.defradb.mqtt.mapping.MessageMapper;
 import io.defradb.mqtt.wire.Credentials;
+import io.defradb.multiformats.Bytes;
+import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.draft.NewCollections;
+import java.nio.file.Path;
 import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /** Starts the subscriber to an MQTT broker. No other class of the node uses that library. */
 final class MqttSetup {
+  private static final String NEEDS_USER = "DEFRA_MQTT_PASSWORD needs --mqtt-username";
+
   private MqttSetup() {}
 
   /** Throws INVALID_CONFIG for settings that cannot work. */
@@ -30,9 +44,8 @@ final class MqttSetup {
       new MqttFile(mqtt.file()).source();
       requireDisk(config);
     }
-    if (mqtt.username().isEmpty() && !mqtt.password().isEmpty()) {
-      throw new DefraException(
-          ErrorCode.INVALID_CONFIG, "DEFRA_MQTT_PASSWORD needs --mqtt-username");
+    if (mqtt.file() != null && mqtt.username().isEmpty() && !mqtt.password().isEmpty()) {
+      throw new DefraException(ErrorCode.INVALID_CONFIG, NEEDS_USER);
     }
     if (mqtt.authorities() != null || mqtt.certificate() != null) {
       tls(mqtt);
@@ -75,6 +88,39 @@ final class MqttSetup {
     }
   }
 
+  /** See {@link io.defradb.http.endpoint.node.NodeControl#tryMqtt}. */
+  static List<MqttIntake.Preview> preview(
+      MqttReader.Trial trial, Database database, String topic, Bytes payload) {
+    Map<String, CollectionVersion> types = new HashMap<>();
+    if (trial.types().isEmpty()) {
+      database.read(it -> it.catalog().active()).forEach(type -> types.put(type.name(), type));
+    }
+    List<CollectionVersion> declared = NewCollections.unchecked(trial.types(), Set.of());
+    for (int i = 0; i < declared.size(); i++) {
+      CollectionVersion type = declared.get(i);
+      types.put(type.name(), type.withIdentity(trial.types().get(i).identity().resolve(type)));
+    }
+    return new MessageMapper(
+            trial.source(), name -> Optional.ofNullable(types.get(name)), new Principal("trial"))
+        .preview(
+            new Message(
+                topic, payload, InstantSource.system().instant().truncatedTo(ChronoUnit.MICROS)));
+  }
+
+  /** Returns the rules that the node has now. Throws if it has none. */
+  static MqttSource source(NodeConfig config, @Nullable FleetServices fleet) {
+    Path file = config.mqtt().file();
+    return source(
+            config,
+            file == null ? null : new MqttFile(file),
+            fleet == null ? Optional.empty() : fleet.mqtt())
+        .orElseThrow(
+            () ->
+                new DefraException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "this node has no rules for MQTT: give a file with rules"));
+  }
+
   private static Optional<MqttSource> source(
       NodeConfig config, @Nullable MqttFile file, Optional<MqttSource> ofFleet) {
     if (file != null && ofFleet.isPresent()) {
@@ -83,6 +129,11 @@ final class MqttSetup {
           "both the fleet and --mqtt-file give this node a broker: remove one");
     }
     ofFleet.ifPresent(any -> requireDisk(config));
+    if (ofFleet.isPresent()
+        && config.mqtt().username().isEmpty()
+        && !config.mqtt().password().isEmpty()) {
+      throw new DefraException(ErrorCode.INVALID_CONFIG, NEEDS_USER);
+    }
     return file == null ? ofFleet : Optional.of(file.source());
   }
 

@@ -52,7 +52,7 @@ final class NodeAccessSetup {
 
   private static void configure(Transaction transaction, NodeConfig.Acp config) {
     if (!config.isNodeEnabled()) {
-      LOG.info("Starting without nac (not configured/setup)");
+      LOG.info("Node access control is off, so every caller may administer this node");
       return;
     }
     Identity identity = config.identity();

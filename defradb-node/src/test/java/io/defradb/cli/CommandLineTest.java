@@ -153,7 +153,9 @@ class CommandLineTest {
       Ran ran = run(("client " + words).split(" "));
       assertThat(ran.exit()).as(words).isEqualTo(1);
       assertThat(ran.out()).as(words).isEmpty();
-      assertThat(ran.err()).as(words).endsWith(": connect: connection refused\n");
+      assertThat(ran.err())
+          .as(words)
+          .contains(": connect: connection refused\nNo node responds", "defradb start");
     }
   }
 
@@ -493,7 +495,7 @@ class CommandLineTest {
       })
   void givenAnOddAddress_whenNobodyIsThere_thenTheReferencesTextSaysSo(String url, String text) {
     assertThat(run("client", "tx", "create", "--url", url).err())
-        .isEqualTo("Error: " + text + "\n");
+        .startsWith("Error: " + text + "\n");
     assertThat(run("client", "tx", "discard", "1", "--url", url).exit()).isEqualTo(1);
   }
 

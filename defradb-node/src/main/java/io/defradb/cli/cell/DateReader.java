@@ -1,6 +1,8 @@
 package io.defradb.cli.cell;
 
 import io.defradb.cli.command.CommandException;
+import io.defradb.text.DateStyle;
+import io.defradb.text.DateText;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Instant;

@@ -4,6 +4,7 @@ import io.defradb.document.DateTimes;
 import io.defradb.document.FieldKind;
 import io.defradb.document.NumberLiteral;
 import io.defradb.error.DefraException;
+import io.defradb.text.NumberText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Instant;

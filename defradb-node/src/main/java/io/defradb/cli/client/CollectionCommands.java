@@ -224,7 +224,9 @@ final class CollectionCommands {
 
   private static void describe(Call call) throws IOException {
     NodeCall node = NodeCall.of(call);
-    node.print(described(call, node));
+    if (!SchemaFileCommands.describeForPerson(call, node)) {
+      node.print(described(call, node));
+    }
   }
 
   private static void patch(Call call) throws IOException {

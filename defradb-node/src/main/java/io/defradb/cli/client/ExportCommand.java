@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -179,7 +180,13 @@ final class ExportCommand {
       fields.add(field);
     }
     return fields.isEmpty()
-        ? target.fields().stream().filter(it -> !it.equals(MongoTypes.FIELD)).toList()
+        ? target.fields().stream()
+            .filter(it -> !it.equals(MongoTypes.FIELD))
+            .filter(
+                it ->
+                    !(target.isGeneration(it.name())
+                        && call.word("format").equals(Optional.of("mongo"))))
+            .toList()
         : fields;
   }
 

@@ -1,6 +1,5 @@
 package io.defradb.cli.client;
 
-import io.defradb.cli.cell.DateStyle;
 import io.defradb.cli.cell.Field;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.CommandException;
@@ -9,6 +8,7 @@ import io.defradb.cli.load.ColumnChoices;
 import io.defradb.cli.load.RepeatChoices;
 import io.defradb.cli.load.Spelling;
 import io.defradb.cli.rows.CsvOptions;
+import io.defradb.text.DateStyle;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.DateTimeException;

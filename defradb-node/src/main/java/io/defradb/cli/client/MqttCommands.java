@@ -3,6 +3,7 @@ package io.defradb.cli.client;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
+import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
 import java.io.IOException;
@@ -23,10 +24,19 @@ final class MqttCommands {
             .with(Flag.number("up-to", "Delete only the messages up to this number")),
         Command.named(
                 "rejected",
-                "List up to 100 rejected messages with their reasons",
-                call -> send(call, "GET", "/mqtt/rejected", query(call, "after")))
+                "List up to 100 rejected messages with their reasons; on a hub, also samples of its members",
+                call ->
+                    send(
+                        call,
+                        "GET",
+                        call.isOn("members") ? "/mqtt/rejected/members" : "/mqtt/rejected",
+                        query(call, "after")))
             .taking(Arguments.none())
-            .with(Flag.number("after", "List the messages after this number")),
+            .with(
+                Flag.number("after", "List the messages after this number"),
+                Flag.on(
+                    "members",
+                    "List only the samples, which needs only the right to read their collections")),
         Command.named(
                 "retry",
                 "Store the rejected messages that fit the current rules",
@@ -36,7 +46,41 @@ final class MqttCommands {
                 "status",
                 "Show the connection to the broker, and count the messages",
                 call -> send(call, "GET", "/mqtt", Map.of()))
-            .taking(Arguments.none()));
+            .taking(Arguments.none()),
+        Command.named(
+                "try",
+                "Show the documents that a message would give, or why it is rejected",
+                MqttCommands::preview)
+            .taking(Arguments.exactly(2, "<topic> <payload | ->"))
+            .with(
+                Flag.text("file", "File of rules, or a fleet.yaml; default: the node's rules")
+                    .withShorthand('f'),
+                Flag.list(
+                    "label",
+                    "Label of the member, as NAME=VALUE, for the placeholders of a fleet.yaml")));
+  }
+
+  private static void preview(Call call) throws IOException {
+    JsonBody labels = JsonBody.object();
+    for (String label : call.list("label")) {
+      String[] parts = label.split("=", 2);
+      labels.text(parts[0], parts.length == 2 ? parts[1] : "");
+    }
+    JsonBody body =
+        JsonBody.object()
+            .text("topic", call.arguments().get(0))
+            .text("payload", call.argument(1).orElseThrow())
+            .text("rules", call.text("file").map(call.console()::readFile).orElse(""))
+            .json("labels", labels.toString());
+    NodeCall node = NodeCall.of(call);
+    byte[] readings = node.post("/mqtt/try", body);
+    node.print(readings);
+    List<String> results =
+        NodeCall.parse(readings).valueStream().map(it -> it.path("result").asText()).toList();
+    if (results.isEmpty() || results.contains("rejected")) {
+      throw new CommandException(
+          results.isEmpty() ? "no rule matches the topic" : "the message would be rejected");
+    }
   }
 
   private static Map<String, String> query(Call call, String flag) {

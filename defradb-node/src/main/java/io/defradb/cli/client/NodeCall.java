@@ -228,6 +228,34 @@ final class NodeCall {
     }
   }
 
+  /** Prints the descriptions of added or changed types. A person gets a line for each. */
+  void printTypes(byte[] json) throws IOException {
+    if (!isReadByPerson()) {
+      print(json);
+      return;
+    }
+    for (JsonNode type : parse(json)) {
+      long fields =
+          type.path("Fields").findValuesAsText("Name").stream()
+              .filter(it -> !it.equals("_docID"))
+              .count();
+      call.console()
+          .out()
+          .println(
+              "%s has %s field%s. Version: %s"
+                  .formatted(
+                      type.path("Name").asText(),
+                      fields,
+                      fields == 1 ? "" : "s",
+                      type.path("VersionID").asText()));
+    }
+  }
+
+  /** Returns whether results go to a terminal, and no flag chooses their form. */
+  boolean isReadByPerson() {
+    return !call.isGiven("output") && call.console().isOutputTerminal();
+  }
+
   /** Returns whether the command has {@code --output table}. */
   boolean printsTables() {
     return call.word("output").equals(Optional.of("table"));

@@ -1,15 +1,18 @@
 package io.defradb.cli.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.Arguments;
 import io.defradb.cli.command.Call;
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
+import io.defradb.cli.command.Terminal;
 import io.defradb.cli.config.Settings;
 import io.defradb.client.oneshot.NodeUrl;
 import io.defradb.client.oneshot.OneShotClient;
 import io.defradb.error.DefraException;
+import io.defradb.text.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -38,6 +41,7 @@ final class SchemaCommands {
             .with(
                 Flag.list("file", "Files that hold the types").withShorthand('f'),
                 Flag.on("extend", "Give existing types the fields and indexes that they lack")),
+        SchemaFileCommands.apply(Terminal::isAttached),
         Command.named("describe", "Show schema versions", SchemaCommands::describe)
             .with(
                 Flag.text("name", "Name of the schema"),
@@ -49,6 +53,7 @@ final class SchemaCommands {
                 Flag.text("patch-file", "File that holds the patch").withShorthand('p'),
                 Flag.text("lens-file", "File that holds the migration").withShorthand('t'),
                 Flag.on("set-active", "Make the new versions the active ones")),
+        SchemaFileCommands.print(),
         Command.named(
                 "pull",
                 "Take types from another node, with their versions and IDs",
@@ -96,7 +101,13 @@ final class SchemaCommands {
     } catch (DefraException e) {
       throw new CommandException("failed to add schema: " + e.getMessage(), e);
     }
-    node.print(answer);
+    node.printTypes(answer);
+    for (JsonNode left : NodeCall.parse(answer).findValues("NotApplied")) {
+      left.forEach(
+          it ->
+              call.warn(
+                  "not applied, see `schema apply`: " + ControlCharacters.escape(it.asText())));
+    }
   }
 
   private static String file(Call call, String file) {
@@ -113,7 +124,9 @@ final class SchemaCommands {
     call.text("root").ifPresent(value -> parameters.put("root", value));
     call.text("version").ifPresent(value -> parameters.put("version_id", value));
     NodeCall node = NodeCall.of(call);
-    node.print(node.getExisting("schema", "/schema", parameters));
+    if (!SchemaFileCommands.describeForPerson(call, node)) {
+      node.print(node.getExisting("schema", "/schema", parameters));
+    }
   }
 
   private static void patch(Call call) throws IOException {
@@ -157,7 +170,7 @@ final class SchemaCommands {
   private static String definitions(NodeUrl url, @Nullable Path trusted) throws IOException {
     OneShotClient.Opened response =
         new OneShotClient(url, Map.of(), PEER_TIMEOUT, PEER_TIMEOUT, trusted)
-            .open("GET", "/collections", Map.of("get_inactive", "true"), null);
+            .open("GET", "/collections", Map.of("get_inactive", "true", "compact", "true"), null);
     try (InputStream body = response.body()) {
       byte[] json = body.readNBytes(DEFINITIONS_BYTES_MAX);
       if (body.read() >= 0) {

@@ -49,6 +49,6 @@ final class ViewCommands {
             .text("SDL", call.arguments().get(1))
             .json("Transform", transform);
     NodeCall node = NodeCall.of(call);
-    node.print(node.post("/view", body));
+    node.printTypes(node.post("/view", body));
   }
 }

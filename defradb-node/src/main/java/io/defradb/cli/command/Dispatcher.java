@@ -38,10 +38,12 @@ public final class Dispatcher {
       return e.exitCode();
     } catch (DefraException e) {
       console.err().println("Error: " + e.getMessage());
+      advice(e, given).ifPresent(console.err()::println);
     } catch (InvalidPathException e) {
       console.err().println("Error: open " + e.getInput() + ": " + FileReason.of(e));
     } catch (Exception e) {
       console.err().println("Error: " + Optional.ofNullable(e.getMessage()).orElse(e.toString()));
+      advice(e, given).ifPresent(console.err()::println);
     } catch (OutOfMemoryError e) {
       console
           .err()
@@ -51,6 +53,22 @@ public final class Dispatcher {
       console.err().flush();
     }
     return 1;
+  }
+
+  /** Returns the remedy for an error whose text is that of the Go node. */
+  private static Optional<String> advice(Exception failure, String... given) {
+    String message = String.valueOf(failure.getMessage());
+    if (message.startsWith("unknown command") || message.startsWith("unknown flag")) {
+      return LaterCommands.hint(message.startsWith("unknown flag"), given);
+    }
+    if (message.contains("strconv.Atoi") && List.of(given).contains("patch")) {
+      return Optional.of(
+          "A patch can only add fields, at /TYPE/Fields/-. Mark an unused field with @deprecated.");
+    }
+    return message.contains("dial tcp")
+        ? Optional.of(
+            "No node responds at this address. Start one with `defradb start`, or name a running node with --url.")
+        : Optional.empty();
   }
 
   private void dispatch(Console console, List<String> given) throws Exception {

@@ -102,6 +102,9 @@ public final class Secret {
       }
     }
     readings.remove("");
+    if (!entry.value().isEmpty()) { // a Kubernetes secret from a file keeps its last line break
+      readings.add(entry.value() + "\n");
+    }
     return readings;
   }
 

@@ -1,11 +1,10 @@
 package io.defradb.cli.load;
 
-import io.defradb.cli.cell.BooleanText;
 import io.defradb.cli.cell.Cell;
+import io.defradb.cli.cell.DatabaseText;
 import io.defradb.cli.cell.DateReader;
 import io.defradb.cli.cell.ExtendedJson;
 import io.defradb.cli.cell.Field;
-import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.rows.Notes;
 import io.defradb.document.FieldKind;
@@ -14,7 +13,11 @@ import io.defradb.document.NumberLiteral;
 import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
 import io.defradb.error.DefraException;
+import io.defradb.text.BooleanText;
+import io.defradb.text.NumberText;
 import java.math.BigDecimal;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the values of one column for its field, by the node's own rules. */
@@ -63,8 +66,11 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
 
   private @Nullable Object ofCell(Cell written) {
     FieldKind kind = field.kind();
-    if (kind == FieldKind.STRING || kind == FieldKind.BLOB) {
+    if (kind == FieldKind.STRING) {
       return written.text();
+    }
+    if (kind == FieldKind.BLOB) {
+      return Objects.requireNonNullElse(DatabaseText.bytes(written.text()), written.text());
     }
     String cell = written.bare();
     if (cell.isEmpty()) {
@@ -77,7 +83,7 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
       case BOOLEAN -> bool(cell);
       case DATE_TIME -> dates.read(cell);
       case ID -> cell;
-      default -> json(cell);
+      default -> kind.isArray() && cell.startsWith("{") ? array(cell) : json(cell);
     };
   }
 
@@ -124,6 +130,18 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
       throw new CommandException("is neither true nor false");
     }
     return value;
+  }
+
+  private @Nullable Object array(String text) {
+    FieldKind element = field.kind().element();
+    List<@Nullable Object> items = DatabaseText.array(text, element != FieldKind.STRING);
+    if (items == null) {
+      return json(text);
+    }
+    if (element == FieldKind.BOOLEAN) {
+      items.replaceAll(it -> it == null ? null : bool(it.toString()));
+    }
+    return items;
   }
 
   private static @Nullable Object json(String text) {

@@ -2,14 +2,14 @@ package io.defradb.cli.load;
 
 import io.defradb.cli.cell.Cell;
 import io.defradb.cli.cell.DateReader;
-import io.defradb.cli.cell.DateStyle;
-import io.defradb.cli.cell.DateText;
 import io.defradb.cli.cell.Field;
-import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.rows.Notes;
 import io.defradb.document.FieldKind;
 import io.defradb.document.NumberLiteral;
+import io.defradb.text.DateStyle;
+import io.defradb.text.DateText;
+import io.defradb.text.NumberText;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;

@@ -1,12 +1,12 @@
 package io.defradb.cli.load;
 
-import io.defradb.cli.cell.BooleanText;
 import io.defradb.cli.cell.Cell;
-import io.defradb.cli.cell.DateStyle;
 import io.defradb.cli.cell.Field;
-import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.rows.Notes;
 import io.defradb.document.NumberLiteral;
+import io.defradb.text.BooleanText;
+import io.defradb.text.DateStyle;
+import io.defradb.text.NumberText;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.regex.Pattern;

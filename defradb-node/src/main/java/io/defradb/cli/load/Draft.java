@@ -42,7 +42,10 @@ public record Draft(
     Function<String, Value> ofRow = target.normalized(this::value);
     Function<String, Value> ofDocument = target.normalized(stored);
     return given.keySet().stream()
-        .filter(it -> !value(it).isNull() || !target.generated().contains(it))
+        .filter(
+            it ->
+                !value(it).isNull()
+                    || !(target.generated().contains(it) || target.isGeneration(it)))
         .filter(it -> !ofRow.apply(it).equals(ofDocument.apply(it)))
         .toList();
   }
@@ -66,7 +69,8 @@ public record Draft(
   private void writeGiven(JsonWriter json, Predicate<String> isNullWanted) {
     given.forEach(
         (name, value) -> {
-          if (!value.isNull() || (isNullWanted.test(name) && !target.generated().contains(name))) {
+          boolean isOfNode = target.generated().contains(name) || target.isGeneration(name);
+          if (!value.isNull() || (isNullWanted.test(name) && !isOfNode)) {
             json.name(name).value(value);
           }
         });

@@ -4,12 +4,12 @@ import io.defradb.cli.cell.Cell;
 import io.defradb.cli.cell.ExtendedJson;
 import io.defradb.cli.cell.Field;
 import io.defradb.cli.cell.MongoTypes;
-import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.rows.Notes;
 import io.defradb.cli.rows.Row;
 import io.defradb.cli.rows.RowSource;
 import io.defradb.document.FieldKind;
+import io.defradb.text.NumberText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -314,7 +314,7 @@ public final class FileSurvey {
               }
             });
     if (notes.isProgressDue()) {
-      notes.print(rows + " rows are checked");
+      notes.print(rows + (rows == 1 ? " row is checked" : " rows are checked"));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.defradb.cli.load;
 
-import io.defradb.cli.cell.BooleanText;
 import io.defradb.cli.cell.Cell;
 import io.defradb.cli.cell.ExtendedJson;
 import io.defradb.cli.cell.Field;
@@ -17,6 +16,7 @@ import io.defradb.document.Value;
 import io.defradb.document.ValueConverter;
 import io.defradb.document.ValueNotation;
 import io.defradb.error.DefraException;
+import io.defradb.text.BooleanText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;

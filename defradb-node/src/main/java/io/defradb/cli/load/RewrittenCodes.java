@@ -1,10 +1,10 @@
 package io.defradb.cli.load;
 
-import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.rows.Notes;
 import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
 import io.defradb.document.ValueNotation;
+import io.defradb.text.NumberText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;

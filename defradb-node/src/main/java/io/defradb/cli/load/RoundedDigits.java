@@ -1,9 +1,9 @@
 package io.defradb.cli.load;
 
-import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.command.CommandException;
 import io.defradb.document.JsonWriter;
 import io.defradb.document.Value;
+import io.defradb.text.NumberText;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;

@@ -1,6 +1,6 @@
 package io.defradb.cli.load;
 
-import io.defradb.cli.cell.DateStyle;
+import io.defradb.text.DateStyle;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 

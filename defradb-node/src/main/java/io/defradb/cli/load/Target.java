@@ -41,6 +41,8 @@ public record Target(
   /** The pseudo-field with the ID of a document. An import only finds documents by it. */
   public static final String DOC_ID = "_docID";
 
+  private static final String GENERATION = "generation";
+
   /** Describes a collection that an import creates. */
   Target(String name, List<Field> fields, List<String> key, List<String> generated) {
     this(name, fields, key, generated, "", Map.of(), List.of());
@@ -98,6 +100,13 @@ public record Target(
   /** Returns the ID of the collection that an item of {@code GET /collections} describes. */
   public static String rootOf(@Nullable Object description) {
     return String.valueOf(get(get(description, "schema"), "Root"));
+  }
+
+  /** Returns whether a field is the generation of the key, which the node sets. */
+  public boolean isGeneration(String fieldName) {
+    return !key.isEmpty()
+        && fieldName.equals(GENERATION)
+        && fields.contains(new Field(GENERATION, FieldKind.INT, null));
   }
 
   /** Returns the fields from which DocIDs are derived. */
@@ -188,6 +197,9 @@ public record Target(
       sdl.append("  ").append(field.sdl());
       sdl.append(key.equals(List.of(field.name())) ? " @key" : "");
       sdl.append(generated.contains(field.name()) ? " @generated\n" : "\n");
+    }
+    if (!key.isEmpty() && field(GENERATION) == null) {
+      sdl.append("  " + GENERATION + ": Int # set by the node when a deleted key returns\n");
     }
     return sdl.append('}').toString();
   }

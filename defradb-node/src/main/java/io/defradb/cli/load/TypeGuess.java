@@ -1,13 +1,18 @@
 package io.defradb.cli.load;
 
-import io.defradb.cli.cell.BooleanText;
 import io.defradb.cli.cell.Cell;
-import io.defradb.cli.cell.DateStyle;
-import io.defradb.cli.cell.DateText;
+import io.defradb.cli.cell.DatabaseText;
 import io.defradb.cli.cell.ExtendedJson;
 import io.defradb.cli.cell.Field;
-import io.defradb.cli.cell.NumberText;
+import io.defradb.document.FieldKind;
+import io.defradb.document.JsonText;
 import io.defradb.document.NumberLiteral;
+import io.defradb.document.ValueConverter;
+import io.defradb.error.DefraException;
+import io.defradb.text.BooleanText;
+import io.defradb.text.DateStyle;
+import io.defradb.text.DateText;
+import io.defradb.text.NumberText;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.EnumSet;
@@ -57,6 +62,16 @@ final class TypeGuess {
   private @Nullable Sample firstText;
   private @Nullable Sample firstDoubtful;
   private boolean beginsWithWord;
+  private boolean hasTrueLetter;
+  private boolean hasOtherWords;
+  private boolean hasBraces;
+
+  /**
+   * Whether a cell has an array with a comma. Otherwise its braces can belong to a GUID or a
+   * template.
+   */
+  private boolean hasSeveralItems;
+
   private boolean couldBeDays = true;
 
   TypeGuess(char decimalMark) {
@@ -128,7 +143,15 @@ final class TypeGuess {
       shapes.add(Shape.BOOLEAN);
     } else if (date(text) != null) {
       shapes.add(Shape.DATE);
+    } else if (DatabaseText.bytes(text) != null) {
+      shapes.add(Shape.BLOB);
+    } else if (text.equals("{}")) { // an empty array of PostgreSQL, or an empty object
+      hasBraces = true;
+    } else if (addStructure(line, text)) {
+      return;
     } else {
+      hasTrueLetter |= text.equals("t");
+      hasOtherWords |= !text.equals("t") && !text.equals("f");
       beginsWithWord |= shapes.isEmpty() && number == null;
       shapes.add(Shape.TEXT);
       textCount++;
@@ -137,6 +160,26 @@ final class TypeGuess {
       return;
     }
     typedCount++;
+  }
+
+  /** Adds a cell with an array of PostgreSQL, or with a JSON object that can be stored exactly. */
+  private boolean addStructure(long line, String text) {
+    List<@Nullable Object> array = DatabaseText.array(text, true);
+    if (array != null) {
+      hasSeveralItems |= array.size() > 1;
+      add(line, array);
+      return true;
+    }
+    try {
+      if (text.startsWith("{\"")
+          && !ValueConverter.EXACT.value(FieldKind.JSON, JsonText.parse(text)).isNull()) {
+        shapes.add(Shape.OBJECT);
+        return true;
+      }
+      return false;
+    } catch (DefraException notJson) {
+      return false;
+    }
   }
 
   private static @Nullable DateText date(String text) {
@@ -169,8 +212,17 @@ final class TypeGuess {
 
   /** Returns the type, as {@link Field#of} takes it. */
   String type() {
-    if (isNumber()) {
+    if (isNumber() && !hasBraces) {
       return fitsInt ? "Int" : fitsFloat ? "Float" : Field.DECIMAL;
+    }
+    if (isCsv
+        && (shapes.contains(Shape.LIST)
+            ? !hasSeveralItems
+            : hasBraces && !shapes.contains(Shape.OBJECT))) {
+      return "String";
+    }
+    if (shapes.equals(Set.of(Shape.TEXT)) && hasTrueLetter && !hasOtherWords) {
+      return "Boolean"; // as PostgreSQL writes it
     }
     if (shapes.size() != 1) {
       return isCsv || Set.of(Shape.TEXT, Shape.DATE).containsAll(shapes) ? "String" : "JSON";
@@ -180,7 +232,10 @@ final class TypeGuess {
       case DATE -> hasStrings && hasMongoDates ? "String" : "DateTime";
       case BLOB -> "Blob";
       case TEXT, NUMBER -> "String";
-      case LIST -> items == null ? "JSON" : items.listType();
+      case LIST ->
+          items == null
+              ? "JSON"
+              : isCsv && items.listType().equals("JSON") ? "[String]" : items.listType();
       case OBJECT -> "JSON";
     };
   }

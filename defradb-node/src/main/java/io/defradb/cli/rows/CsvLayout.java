@@ -1,9 +1,9 @@
 package io.defradb.cli.rows;
 
-import io.defradb.cli.cell.DateText;
 import io.defradb.cli.cell.FormulaGuard;
-import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.command.CommandException;
+import io.defradb.text.DateText;
+import io.defradb.text.NumberText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

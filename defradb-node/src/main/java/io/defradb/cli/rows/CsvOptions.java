@@ -26,6 +26,10 @@ public record CsvOptions(
   /** A character that no text contains. */
   public static final char NO_QUOTE = '\uffff';
 
+  CsvOptions with(char newQuote, Set<String> newNulls) {
+    return new CsvOptions(delimiter, newQuote, skip, skipLast, columns, newNulls, isVerbatim);
+  }
+
   /** Returns the options for a file of rejected rows, whose layout is not that of its source. */
   CsvOptions forRejects() {
     return new CsvOptions(delimiter, '"', 0, 0, List.of(), nulls, isVerbatim);

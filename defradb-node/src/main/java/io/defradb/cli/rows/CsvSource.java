@@ -2,6 +2,7 @@ package io.defradb.cli.rows;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import io.defradb.cli.cell.Cell;
+import io.defradb.cli.cell.DatabaseText;
 import io.defradb.cli.cell.FormulaGuard;
 import io.defradb.cli.command.CommandException;
 import java.io.BufferedReader;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -33,12 +35,15 @@ public final class CsvSource implements RowSource {
   private final CsvLayout layout;
   private final Notes notes;
   private final boolean quotesAll;
+  private final boolean hasEscapes;
 
   /** The strings of {@code --null} that are text if they are quoted, as in the files of R. */
   private final Set<String> bareNulls;
 
-  private CsvSource(InputText text, CsvOptions options, CsvLayout layout, Notes notes)
+  private CsvSource(
+      InputText text, CsvOptions options, CsvLayout layout, Notes notes, boolean hasEscapes)
       throws IOException {
+    this.hasEscapes = hasEscapes;
     this.text = text;
     this.options = options;
     this.layout = layout;
@@ -73,7 +78,14 @@ public final class CsvSource implements RowSource {
   public static CsvSource open(
       InputText text, CsvOptions given, Predicate<String> isField, Notes notes) throws IOException {
     InputText.Sample sample = text.sample();
-    CsvOptions options = REJECTS.matcher(sample.text()).lookingAt() ? given.forRejects() : given;
+    boolean isOfRejects = REJECTS.matcher(sample.text()).lookingAt();
+    boolean hasEscapes = !isOfRejects && DatabaseNulls.hasEscapes(sample.text(), given);
+    CsvOptions options =
+        isOfRejects
+            ? given.forRejects()
+            : hasEscapes
+                ? given.with(CsvOptions.NO_QUOTE, DatabaseNulls.withEscapes(sample.text(), given))
+                : given;
     CsvLayout layout = CsvLayout.find(sample, options, isField.or(Row.REASON::equals));
     Set<String> names = new HashSet<>();
     for (String name : layout.names()) {
@@ -86,7 +98,21 @@ public final class CsvSource implements RowSource {
     if (layout.skip() > 0 && options.skip() == null && layout.hasHeader()) {
       notes.print("The header is line " + (layout.skip() + 1) + "; the lines above are skipped.");
     }
-    return new CsvSource(text, options, layout, notes);
+    if (options.nulls().isEmpty() && !isOfRejects && !options.isVerbatim()) {
+      options =
+          options.with(
+              options.quote(),
+              DatabaseNulls.amongValues(
+                  CsvSample.parse(sample, layout.skip(), layout.delimiter(), options.quote())));
+    }
+    if (!options.nulls().equals(given.nulls())) {
+      notes.print(
+          "%s is read as no value%s, as databases write it; --verbatim keeps the text."
+              .formatted(
+                  String.join(" and ", new TreeSet<>(options.nulls())),
+                  hasEscapes ? ", and \\n as a line break" : ""));
+    }
+    return new CsvSource(text, options, layout, notes, hasEscapes);
   }
 
   private boolean isEveryCellQuoted() throws IOException {
@@ -170,6 +196,11 @@ public final class CsvSource implements RowSource {
 
   private @Nullable Cell cell(CsvLine line, int index) {
     String written = line.cells().get(index);
+    if (hasEscapes) {
+      return options.nulls().contains(written)
+          ? null
+          : new Cell(DatabaseText.unescape(written), false);
+    }
     boolean isQuoted = line.quoted().get(index);
     String cell = isQuoted || options.isVerbatim() ? written : written.strip();
     if (cell.length() < written.length() && notes.isNew("blanks")) {
@@ -214,10 +245,10 @@ public final class CsvSource implements RowSource {
   /** Applies {@code --null}, and names the first cell that could have the other meaning. */
   private boolean meansNull(String cell, boolean isQuoted, long line) {
     if (!options.nulls().contains(cell)) {
-      if (!isQuoted && cell.equals("NA") && notes.isNew("bare NA")) {
+      if (!isQuoted && List.of("NA", "NULL", "\\N").contains(cell) && notes.isNew("bare " + cell)) {
         notes.print(
-            "Warning: NA is read as text, as in line %s; --null NA reads it as no value."
-                .formatted(line));
+            "Warning: %1$s is read as text, as in line %2$s; --null %3$s reads it as no value."
+                .formatted(cell, line, cell.startsWith("N") ? cell : "'" + cell + "'"));
       }
       return false;
     }

@@ -1,7 +1,7 @@
 package io.defradb.cli.rows;
 
-import io.defradb.cli.cell.DateText;
-import io.defradb.cli.cell.NumberText;
+import io.defradb.text.DateText;
+import io.defradb.text.NumberText;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.defradb.cli.rows;
 
 import io.defradb.cli.cell.Cell;
-import io.defradb.cli.cell.NumberText;
 import io.defradb.cli.command.CommandException;
+import io.defradb.text.NumberText;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -12,6 +12,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.node.DefraNode;
 import io.defradb.node.NodeConfig;
 import io.defradb.node.StartChecks;
+import io.defradb.replication.service.PeerNetwork;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
@@ -147,7 +148,10 @@ public final class StartCommand {
     attempt.begin(call.isOn("new-store"));
     Logger log = Loggers.get("cli");
     var hook = ShutdownHook.install(log);
-    log.info("Starting DefraDB");
+    log.atInfo()
+        .addKeyValue("Version", PeerNetwork.VERSION)
+        .addKeyValue("Folder", config.rootDirectory())
+        .log("Starting DefraDB");
     warnings.forEach(log::warn);
     endWithoutMemory(call.console().err());
     try (hook;

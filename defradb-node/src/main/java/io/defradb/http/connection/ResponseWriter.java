@@ -13,6 +13,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponse;
@@ -99,6 +100,9 @@ final class ResponseWriter {
     if (answer.status() == 405) {
       Router.Match match = server.served().get().router().find(request.method(), request.path());
       match.allowed().forEach(m -> response.headers().add(ALLOW, m.name()));
+    }
+    if (answer instanceof Response.Created created) {
+      response.headers().set(HttpHeaderNames.LOCATION, created.location());
     }
     if (answer instanceof Response.Warned warned) {
       for (String warning : warned.warnings()) {

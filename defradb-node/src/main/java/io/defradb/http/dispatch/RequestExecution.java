@@ -307,7 +307,9 @@ public final class RequestExecution {
     }
     Endpoint endpoint = match.endpoint();
     if (endpoint == null) {
-      return match.allowed().isEmpty() ? Response.unknownPath() : new Response.Empty(405);
+      return LaterRoutes.explain(request.method(), request.path())
+          .orElseGet(
+              () -> match.allowed().isEmpty() ? Response.unknownPath() : new Response.Empty(405));
     }
     Permission permission = match.operation() == null ? null : match.operation().permission();
     if (session != null && permission != null) {

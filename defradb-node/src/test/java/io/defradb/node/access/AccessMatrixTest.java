@@ -44,6 +44,8 @@ class AccessMatrixTest {
           "PATCH /collections/{name}/{docID}",
           "DELETE /collections/{name}/{docID}",
           "GET /schema",
+          "GET /schema/sdl",
+          "GET /mqtt/rejected/members",
           "GET /graphql",
           "POST /graphql",
           "POST /ccip",

@@ -196,8 +196,8 @@ class NamedChangesTest {
       assertThat(files.load(byId, rounded, flags).error()).contains("with lost digits");
     }
     assertThat(files.load(byOther, rounded, "--upsert").error()).contains("with lost digits");
-    assertThat(files.export(byId, "--format csv")).isEqualTo(file);
-    assertThat(files.export(byOther, "--format csv")).isEqualTo(file);
+    assertThat(files.export(byId, "--format csv --fields id,v")).isEqualTo(file);
+    assertThat(files.export(byOther, "--format csv --fields id,v")).isEqualTo(file);
     assertThat(counts(files.load(byId, file + id + ",2\n", "").ok())).containsExactly(2, 1, 1, 0);
   }
 
@@ -336,7 +336,11 @@ class NamedChangesTest {
   void givenADeletedDocument_whenExistingRowsAreSkipped_thenItsRowIsRejected(String key)
       throws IOException {
     String file = "name,n\nAnn,1\nBob,2\n";
-    String name = created(file, key);
+    String name =
+        key.isEmpty()
+            ? created(file, "")
+            : files.add("name: String @key n: Int"); // without generations
+    files.load(name, file, "").ok();
     files.cli.run("client collection delete --filter {n:{_eq:2}} --name " + name).ok();
     var ran = files.load(name, file, "--skip-existing");
     assertThat(ran.error()).contains("Rejected line 3", "deleted").doesNotContain("not added");

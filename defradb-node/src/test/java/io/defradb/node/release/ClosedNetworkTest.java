@@ -95,7 +95,15 @@ class ClosedNetworkTest {
   }
 
   private Daemon nginx(NodeProcess hub) throws IOException {
-    Files.writeString(folder.resolve("nginx.conf"), NGINX.formatted(hubPort, hub.host()));
+    return nginx(hub, "");
+  }
+
+  private Daemon nginx(NodeProcess hub, String directives) throws IOException {
+    Files.writeString(
+        folder.resolve("nginx.conf"),
+        NGINX
+            .formatted(hubPort, hub.host())
+            .replace("proxy_http_version", directives + " proxy_http_version"));
     return new Daemon(
         folder.resolve("nginx.log"),
         hubPort,
@@ -151,6 +159,37 @@ class ClosedNetworkTest {
 
   private static ConditionFactory soon() {
     return await().atMost(Duration.ofMinutes(2));
+  }
+
+  /** The directive is half of nginx's default, and the timeout of other load balancers. */
+  @Test
+  void givenAQuietLink_whenTheProxyClosesIdleConnectionsAfterThirtySeconds_thenTheLinkStays()
+      throws Exception {
+    try (var hub = new NodeProcess(NodeProgram.CURRENT, folder.resolve("hub"));
+        var device = new NodeProcess(NodeProgram.CURRENT, folder.resolve("device"));
+        var nginx = nginx(hub, "proxy_read_timeout 30s; access_log closed.log;");
+        var squid = squid()) {
+      hub.start("--no-mdns", "--peers-on-api");
+      hub.sendText(
+          Person.NOBODY,
+          "POST",
+          "/fleet/apply",
+          "{name: plants, hubs: [{name: hub, address: '%s'}], schema: 'type Note { text: String }'}"
+              .formatted(url));
+      String token =
+          hub.send("POST", "/fleet/invite", "{'name':'pi','role':'device'}").get("token").asText();
+      device.environment.putAll(environment("s3cret"));
+      device.start("--no-mdns", "--peer-ca-file", authority.toString(), "--join", token);
+      FleetFile.awaitState(hub, "pi", "ok");
+      Path closed = folder.resolve("closed.log"); // nginx logs a WebSocket when it ends
+      String before = Files.readString(closed);
+
+      await()
+          .during(Duration.ofSeconds(100))
+          .atMost(Duration.ofSeconds(110))
+          .until(() -> Files.readString(closed).equals(before));
+      exchange(device, hub, "after the silence");
+    }
   }
 
   private static void exchange(NodeProcess from, NodeProcess to, String text) throws Exception {

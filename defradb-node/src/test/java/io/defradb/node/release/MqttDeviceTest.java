@@ -3,6 +3,7 @@ package io.defradb.node.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.defradb.http.TestAuthority;
 import io.defradb.mqtt.testing.Mosquitto;
 import io.defradb.node.outage.LoopDisk;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -199,6 +201,29 @@ class MqttDeviceTest {
                   assertThat(FleetFile.member(hub, "pi").toString())
                       .contains("failing", "1 MQTT message of Reading"));
       assertThat(device.get("/mqtt/rejected").findValuesAsText("payload")).containsExactly("warm");
+      for (String path : List.of("/mqtt/rejected", "/mqtt/rejected/members")) {
+        assertThat(hub.get(path).toString())
+            .contains("\"member\":\"pi\"", "plant/pump", "not a number", "warm");
+      }
+      assertThat(FleetFile.member(hub, "pi").toString()).doesNotContain("warm");
+
+      String corrected =
+          yaml.replace("value: Int", "value: Int word: String")
+              .replace("value: value", "value: word");
+      String trial =
+          new ObjectMapper()
+              .writeValueAsString(
+                  Map.of("rules", corrected, "topic", "plant/pump", "payload", "warm"));
+      assertThat(hub.sendText(Person.NOBODY, "POST", "/mqtt/try", trial).findValuesAsText("word"))
+          .containsExactly("warm");
+      hub.sendText(Person.NOBODY, "POST", "/fleet/apply", corrected);
+      soon()
+          .untilAsserted(
+              () ->
+                  assertThat(hub.graphql("{Reading{word}}").findValuesAsText("word"))
+                      .contains("warm"));
+      FleetFile.awaitState(hub, "pi", "ok");
+      soon().untilAsserted(() -> assertThat(hub.get("/mqtt/rejected")).isEmpty());
       device.close();
       broker.publish("plant/pump", 1, List.of("2"));
       hub.send("POST", "/fleet/revoke", "{'name':'pi','keepCommits':true,'confirm':true}");
@@ -206,7 +231,11 @@ class MqttDeviceTest {
           "--no-mdns",
           "--join",
           hub.send("POST", "/fleet/invite", invitation).get("token").asText());
-      soon().untilAsserted(() -> assertThat(values(hub)).contains("2"));
+      soon()
+          .untilAsserted(
+              () ->
+                  assertThat(hub.graphql("{Reading{word}}").findValuesAsText("word"))
+                      .contains("2"));
 
       broker.close();
       soon()

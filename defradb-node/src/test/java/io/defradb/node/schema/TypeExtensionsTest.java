@@ -78,8 +78,8 @@ class TypeExtensionsTest {
       value = {
         "extend type Barn {x: Int} | the type to extend does not exist. Name: Barn",
         "extend type Farm {name: Int} | duplicate field. Name: name",
-        "extend type Farm {x: Int @default(int: 1)}"
-            + "| @default cannot be added to an existing type. Place: Farm.x",
+        "extend type Farm {x: [Float32!] @embedding(fields: [\"name\"])}"
+            + "| @embedding cannot be added to an existing type. Place: Farm.x",
         "extend type Farm @branchable {x: Int}"
             + "| @branchable cannot be added to an existing type. Place: Farm",
         "extend type Farm {farms: [Farm]}| Place: Farm.farms, Remedy: the active version of Farm needs a field of the type Farm",

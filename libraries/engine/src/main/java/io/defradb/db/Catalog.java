@@ -53,6 +53,11 @@ public interface Catalog {
    */
   List<CollectionVersion> all();
 
+  /** Returns every version of a collection, in no particular order; none for an unknown ID. */
+  default List<CollectionVersion> versionsOf(String collectionId) {
+    return all().stream().filter(version -> version.collectionId().equals(collectionId)).toList();
+  }
+
   /** Returns the collection's number on this node, from 1; equal for all its versions. */
   int shortId(String collectionId);
 

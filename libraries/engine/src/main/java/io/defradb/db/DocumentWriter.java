@@ -122,6 +122,16 @@ public interface DocumentWriter {
    */
   void delete(CollectionVersion collection, DocId docId);
 
+  /** Makes this writer accept links to any document, because it copies stored links. Returns it. */
+  default DocumentWriter forCopies() {
+    return this;
+  }
+
+  /** Makes this writer accept links to documents that were deleted meanwhile. Returns it. */
+  default DocumentWriter forOfflineWrites() {
+    return this;
+  }
+
   /** Throws DOCUMENT_EVICTED if a change would miss a document that only other nodes have now. */
   default void requireNotEvicted(CollectionVersion collection, DocId docId) {}
 }

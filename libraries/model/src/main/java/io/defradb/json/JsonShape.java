@@ -5,19 +5,24 @@ import io.defradb.json.JsonType.MapOf;
 import io.defradb.json.JsonType.ObjectOf;
 import io.defradb.json.JsonType.Simple;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Declares the expected member names and types of a JSON input object, such as an HTTP request
- * body, so that the input can be validated. The names are case-insensitive; unknown members are
- * ignored. Immutable.
+ * body, so that the input can be validated and described. The names are case-insensitive; unknown
+ * members are ignored. Immutable.
  */
 public final class JsonShape {
   private final String name;
   private final Map<String, JsonType> members;
 
-  private JsonShape(String name, Map<String, JsonType> members) {
+  private final List<String> required;
+
+  private JsonShape(String name, Map<String, JsonType> members, List<String> required) {
+    this.required = required;
     this.name = name;
     this.members = members;
   }
@@ -28,7 +33,7 @@ public final class JsonShape {
    * @param name the name of the objects in error messages
    */
   public static JsonShape of(String name) {
-    return new JsonShape(name, Map.of());
+    return new JsonShape(name, Map.of(), List.of());
   }
 
   public String name() {
@@ -39,7 +44,7 @@ public final class JsonShape {
   public JsonShape with(String member, JsonType type) {
     var more = new LinkedHashMap<>(members);
     more.put(member, type);
-    return new JsonShape(name, more);
+    return new JsonShape(name, more, required);
   }
 
   public JsonShape text(String member) {
@@ -75,6 +80,43 @@ public final class JsonShape {
   /** Adds an object whose member names are data and whose values have a shape. */
   public JsonShape named(String member, JsonShape each) {
     return with(member, new MapOf(new ObjectOf(each, false)));
+  }
+
+  /** Names the members that the {@link #schema} requires. The reader of the input checks them. */
+  public JsonShape requiring(String... names) {
+    return new JsonShape(name, members, List.of(names));
+  }
+
+  /** Returns the JSON Schema text of the objects. */
+  public String schema() {
+    var properties = new StringJoiner(",", "\"properties\":{", "}}");
+    members.forEach((member, type) -> properties.add('"' + member + "\":" + schema(type)));
+    return "{\"type\":\"object\","
+        + (required.isEmpty() ? "" : "\"required\":[\"" + String.join("\",\"", required) + "\"],")
+        + properties;
+  }
+
+  private static String schema(JsonType type) {
+    if (type instanceof ObjectOf object) {
+      return object.shape().schema();
+    }
+    if (type instanceof JsonType.Described described) {
+      return described.schema();
+    }
+    if (type instanceof ListOf list) {
+      return "{\"type\":\"array\",\"items\":" + schema(list.parts()) + "}";
+    }
+    if (type instanceof MapOf map) {
+      return "{\"type\":\"object\",\"additionalProperties\":" + schema(map.parts()) + "}";
+    }
+    return switch (type instanceof Simple simple ? simple : Simple.INTEGER) {
+      case ANY, RAW -> "{}";
+      case TEXT -> "{\"type\":\"string\"}";
+      case FLAG -> "{\"type\":\"boolean\"}";
+      case NUMBER -> "{\"type\":\"number\"}";
+      case INTEGER -> "{\"type\":\"integer\",\"format\":\"int64\"}";
+      case OBJECT -> "{\"type\":\"object\",\"additionalProperties\":true}";
+    };
   }
 
   /** Returns the declared member of that name; null if there is none. */

@@ -143,6 +143,22 @@ public record CollectionField(
         reason);
   }
 
+  /** Returns a copy whose lists must have a length; 0 = any. */
+  public CollectionField withSize(int size) {
+    return new CollectionField(
+        name,
+        kind,
+        crdt,
+        relationName,
+        isPrimary,
+        isInSchema,
+        isPatched,
+        defaultValue,
+        size,
+        isPairable,
+        deprecation);
+  }
+
   /** Returns a copy with another kind and default value. */
   public CollectionField with(SchemaFieldKind newKind, @Nullable Value newDefault) {
     return new CollectionField(

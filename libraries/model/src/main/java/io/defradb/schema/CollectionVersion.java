@@ -306,6 +306,11 @@ public record CollectionVersion(
         identity);
   }
 
+  /** Returns the inactive version that follows this one with the same fields, which it shares. */
+  public CollectionVersion repeatedAs(String newVersionId) {
+    return next(fields, new Schema(collectionId, newVersionId, name, schema.fields()), null);
+  }
+
   /** Returns a copy with other indexes. */
   public CollectionVersion withIndexes(List<IndexDescription> newIndexes) {
     return with(sources, newIndexes, isActive, fieldNumbers, identity);

@@ -92,12 +92,23 @@ public record IndexRequest(
       }
       return name;
     }
-    String base = collection.name() + "_" + stored.get(0).name() + "_ASC";
+    String base = generatedName(collection, stored);
     String candidate = base;
     for (int count = 2; isTaken(collection, candidate); count++) {
       candidate = base + "_" + count;
     }
     return candidate;
+  }
+
+  /** Returns the name of an index; empty if it has the form of a generated name. */
+  public static String givenName(CollectionVersion collection, IndexDescription index) {
+    String generated = Pattern.quote(generatedName(collection, index.fields())) + "(_\\d+)?";
+    return index.name().matches(generated) ? "" : index.name();
+  }
+
+  private static String generatedName(
+      CollectionVersion collection, List<IndexDescription.IndexedField> stored) {
+    return collection.name() + "_" + stored.get(0).name() + "_ASC";
   }
 
   private static boolean isTaken(CollectionVersion collection, String name) {

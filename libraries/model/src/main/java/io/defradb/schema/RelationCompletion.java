@@ -3,6 +3,7 @@ package io.defradb.schema;
 import io.defradb.crdt.CrdtType;
 import io.defradb.document.FieldKind;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -15,7 +16,30 @@ public final class RelationCompletion {
 
   private static final SchemaFieldKind ID = new SchemaFieldKind.Scalar(FieldKind.ID);
 
-  private RelationCompletion() {}
+  private final Map<String, CollectionVersion> activeByName;
+
+  /**
+   * The schema fields of the versions that lack nothing, by the lists of fields that they share.
+   */
+  private final Map<List<CollectionField>, List<SchemaField>> complete = new IdentityHashMap<>();
+
+  /** Prepares the completion of many versions, most of which have the fields of another version. */
+  public RelationCompletion(Map<String, CollectionVersion> activeByName) {
+    this.activeByName = activeByName;
+  }
+
+  /** Completes a version like {@link #complete(CollectionVersion, Map)}. */
+  @SuppressWarnings("ReferenceEquality") // an unchanged version is returned itself
+  public CollectionVersion complete(CollectionVersion version) {
+    if (version.schema().fields().equals(complete.get(version.fields()))) {
+      return version;
+    }
+    CollectionVersion completed = complete(version, activeByName);
+    if (completed == version && !version.isView()) {
+      complete.put(version.fields(), version.schema().fields());
+    }
+    return completed;
+  }
 
   /**
    * Returns the completed version, or the same object if nothing is missing. A name without an

@@ -136,7 +136,8 @@ public final class VersionVerifier {
     return count;
   }
 
-  private static boolean agreesWithSchema(CollectionVersion version) {
+  /** Returns whether the description of a version has the IDs and the fields of its schema. */
+  public static boolean agreesWithSchema(CollectionVersion version) {
     Schema schema = version.schema();
     String id = version.collectionId();
     return schema.name().equals(version.name())

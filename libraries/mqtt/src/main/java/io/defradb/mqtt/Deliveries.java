@@ -69,9 +69,18 @@ record Deliveries(LocalState local, RecentReleases releases) {
     boolean hasGoneBack =
         sequence.awaited == 0
             && (sequence.doubtfulId == 0 || !isBehind(message.id(), sequence.doubtfulId));
-    if (isEqual && isBehind && hasGoneBack) {
+    // Only a broker that has restarted repeats its saved queue. RabbitMQ and others begin each
+    // connection with 1.
+    if (isEqual
+        && isBehind
+        && hasGoneBack
+        && releases.isAfterBreak()
+        && (message.id() != 1 || sequence.doubtfulId != 0)) {
       put(new Sequence(sequence.lastId, 0, message.id()));
       return Verdict.DOUBTFUL;
+    }
+    if (!message.isResent()) {
+      releases.noteNewIds();
     }
     put(new Sequence(message.id(), isBehind ? RISING_MIN : Math.max(0, sequence.awaited - 1), 0));
     if (local.get(Space.MQTT, ADOPTED) == null) {

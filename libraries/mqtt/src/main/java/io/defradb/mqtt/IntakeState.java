@@ -23,6 +23,7 @@ final class IntakeState {
   private String problem = "";
   private boolean hasWarnedOfQos;
   private boolean hasLostSession;
+  private List<String> brokerWarnings = List.of();
   private @Nullable Instant lastMessage;
 
   IntakeState() {
@@ -57,7 +58,7 @@ final class IntakeState {
     if (qos == 0 && !hasWarnedOfQos) {
       hasWarnedOfQos = true;
       LOG.warn(
-          "Some MQTT messages have QoS 0, so a stop of this node or of the broker can lose them: publish with QoS 1");
+          "Some MQTT messages have QoS 0, so a stop of this node or of the broker can lose them: publish with QoS 1, or set upgrade_outgoing_qos true in Mosquitto");
     }
     Instant time = now.truncatedTo(ChronoUnit.MICROS);
     Instant last = lastMessage;
@@ -74,6 +75,10 @@ final class IntakeState {
     }
   }
 
+  synchronized void warn(List<String> ofBroker) {
+    brokerWarnings = ofBroker;
+  }
+
   synchronized void noteLostSession() {
     hasLostSession = true;
     LOG.error("The previous MQTT session has ended, so messages may be lost");
@@ -81,6 +86,7 @@ final class IntakeState {
 
   synchronized MqttIntake.Status status(long kept, List<String> pathWarnings) {
     List<String> warnings = new ArrayList<>(pathWarnings);
+    warnings.addAll(isConnected ? brokerWarnings : List.of());
     if (hasLostSession) {
       warnings.add("a session has ended since the node's start, so messages may be lost");
     }

@@ -4,15 +4,16 @@ import io.defradb.error.DefraException;
 import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.mqtt.mapping.Message;
+import io.defradb.mqtt.mapping.MessageMapper;
 import io.defradb.mqtt.wire.BrokerConnection;
 import io.defradb.mqtt.wire.Packet;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -33,6 +34,7 @@ record MessagePump(
   private static final Duration SUBSCRIBE_AGAIN = Duration.ofSeconds(30);
   private static final Duration CHECK_AGAIN = Duration.ofSeconds(2);
   private static final Duration DRAIN_MAX = Duration.ofMinutes(5);
+  private static final Duration TIDY_AGAIN = Duration.ofMinutes(10);
   private static final int PACKETS_MAX = 1024;
   private static final int BYTES_MAX = 2 << 20;
 
@@ -40,13 +42,23 @@ record MessagePump(
     subscriptions.request();
     long requestedNanos = System.nanoTime();
     long checkedNanos = requestedNanos;
+    long tidiedNanos = requestedNanos;
+    MessageMapper rules = writer.mapper(source);
     while (isWanted.getAsBoolean()) {
       if (subscriptions.areSettled()) {
-        state.set(true, subscriptions.problem());
+        state.set(
+            true, subscriptions.problem().isEmpty() ? rules.problem() : subscriptions.problem());
       }
       pump();
+      if (System.nanoTime() - tidiedNanos > TIDY_AGAIN.toNanos()) {
+        tidiedNanos = System.nanoTime();
+        writer.tidy(clock.instant());
+      }
       if (System.nanoTime() - checkedNanos > CHECK_AGAIN.toNanos()) {
         checkedNanos = System.nanoTime();
+        state.warn(subscriptions.warnings());
+        rules = writer.mapper(source);
+        writer.retryIfChanged(source, this::keepAlive);
         if (subscriptions.checkSuccession()) {
           state.noteLostSession();
         }
@@ -63,6 +75,14 @@ record MessagePump(
       }
     }
     connection.disconnect();
+  }
+
+  private void keepAlive() {
+    try {
+      connection.keepAlive();
+    } catch (IOException failure) {
+      throw new UncheckedIOException(failure);
+    }
   }
 
   /** Stores the messages that wait in the session, until none arrives or the time is over. */
@@ -91,6 +111,11 @@ record MessagePump(
     }
     if (isStored) {
       connection.acknowledge(packets);
+      subscriptions.noteTopics(
+          packets.stream()
+              .filter(Packet.Publish.class::isInstance)
+              .map(it -> ((Packet.Publish) it).topic())
+              .toList());
     }
     for (Packet packet : packets) {
       if (packet instanceof Packet.Subscribed response) {
@@ -115,8 +140,7 @@ record MessagePump(
       } else if (packet instanceof Packet.Publish publish) {
         Instant time = state.received(clock.instant(), publish.qos());
         writes.add(
-            new Write.Received(
-                publish, new Message(publish.topic(), publish.payload(), time, UUID.randomUUID())));
+            new Write.Received(publish, new Message(publish.topic(), publish.payload(), time)));
         bytes += publish.topic().length() + publish.payload().length();
       } else if (packet instanceof Packet.Release release) {
         writes.add(new Write.Released(release.id()));

@@ -12,6 +12,7 @@ import io.defradb.mqtt.wire.BrokerConnection;
 import io.defradb.mqtt.wire.Credentials;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.Socket;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -117,10 +119,12 @@ public final class MqttSubscriber implements MqttIntake {
         }
         return false;
       }
-      writer.check(source);
+      writer.mapper(source).requireAnyFit();
       subscribe(source);
     } catch (IOException failure) {
       fail("the broker is unavailable: " + describe(failure));
+    } catch (UncheckedIOException failure) {
+      fail("the broker is unavailable: " + describe(Objects.requireNonNull(failure.getCause())));
     } catch (DefraException failure) {
       fail(failure.getMessage());
       return false;
@@ -139,7 +143,7 @@ public final class MqttSubscriber implements MqttIntake {
 
   private void subscribe(MqttSource source) throws IOException, InterruptedException {
     String clientId = source.clientId().isEmpty() ? storedClientId() : source.clientId();
-    writer.paths.retain(source.topics());
+    writer.watch.retain(source.topics());
     StoredSession.State last =
         database
             .read(it -> Optional.ofNullable(new StoredSession(it.local()).state()))
@@ -219,16 +223,23 @@ public final class MqttSubscriber implements MqttIntake {
   public Status status() {
     long kept;
     try {
-      kept = database.read(transaction -> new RejectedMessages(transaction).count());
+      kept =
+          database.read(
+              transaction -> new KeptMessages(transaction, KeptMessages.Kind.REJECTED).count());
     } catch (DefraException reportedByTheStore) {
       kept = 0;
     }
-    return state.status(kept, writer.paths.warnings());
+    return state.status(kept, writer.watch.warnings(clock.instant()));
   }
 
   @Override
   public List<Rejection> rejections(long after, int max) {
     return writer.rejections(after, max);
+  }
+
+  @Override
+  public List<Rejection> samples() {
+    return writer.samples();
   }
 
   @Override
@@ -239,7 +250,9 @@ public final class MqttSubscriber implements MqttIntake {
             .orElseThrow(
                 () ->
                     new DefraException(
-                        ErrorCode.INVALID_ARGUMENT, "this node has no rules for MQTT")));
+                        ErrorCode.INVALID_ARGUMENT, "this node has no rules for MQTT")),
+        true,
+        () -> {});
   }
 
   @Override

@@ -17,13 +17,24 @@ final class RecentReleases {
 
   private final Map<Integer, Long> releasedNanos = new LruMap<>(IDS_MAX);
   private final Set<Integer> unconfirmed = new HashSet<>();
+  private boolean isAfterBreak = true;
 
   synchronized void note(int id) {
     releasedNanos.put(id, System.nanoTime());
     unconfirmed.remove(id);
   }
 
+  /** Returns whether no message of this connection has had a new packet ID yet. */
+  synchronized boolean isAfterBreak() {
+    return isAfterBreak;
+  }
+
+  synchronized void noteNewIds() {
+    isAfterBreak = false;
+  }
+
   synchronized void noteBreak() {
+    isAfterBreak = true;
     long now = System.nanoTime();
     releasedNanos.forEach(
         (id, nanos) -> {

@@ -4,6 +4,7 @@ import io.defradb.db.LocalState;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.fleet.mqtt.TopicFilter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.TreeMap;
@@ -77,6 +78,18 @@ record StoredSession(LocalState local) {
 
   void forgetEmptyStart() {
     local.delete(Space.MQTT, EMPTY_START);
+  }
+
+  boolean hasHadMessage(TopicFilter filter) {
+    return local.get(Space.MQTT, messageKey(filter)) != null;
+  }
+
+  void noteMessage(TopicFilter filter) {
+    local.put(Space.MQTT, messageKey(filter), new byte[0]);
+  }
+
+  private static byte[] messageKey(TopicFilter filter) {
+    return new ByteSink().octet('m').text(filter.subscription()).toBytes();
   }
 
   void forgetMessages() {

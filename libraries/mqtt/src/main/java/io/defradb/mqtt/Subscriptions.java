@@ -11,6 +11,7 @@ import io.defradb.mqtt.wire.BrokerConnection;
 import io.defradb.mqtt.wire.Packet;
 import io.defradb.replication.job.restore.CommitRecovery;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -22,6 +23,11 @@ import java.util.TreeMap;
  */
 final class Subscriptions {
   private static final int FIRST_ERROR = 0x80;
+
+  /** AWS IoT disconnects a client that names more filters in one packet. */
+  private static final int FILTERS_AT_ONCE = 8;
+
+  private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
 
   private final Database database;
   private final BrokerConnection connection;
@@ -36,6 +42,11 @@ final class Subscriptions {
   private List<String> ending = List.of();
   private String problem = "";
   private boolean isLost;
+  private boolean hasLowerQos;
+  private final long beginNanos = System.nanoTime();
+
+  /** The filters of rules that have never had a message. */
+  private final List<TopicFilter> silent = new ArrayList<>();
 
   /** Resumes the stored session, or begins a new session and reports the loss of the last. */
   Subscriptions(
@@ -73,6 +84,52 @@ final class Subscriptions {
       }
     }
     session.put(state);
+    silent.clear();
+    source.topics().stream()
+        .filter(rule -> !rule.collection().isEmpty())
+        .map(rule -> TopicFilter.parse(rule.topic()))
+        .distinct()
+        .filter(filter -> !session.hasHadMessage(filter))
+        .forEach(silent::add);
+  }
+
+  /** Notes the topics of stored messages. */
+  void noteTopics(List<String> topics) {
+    List<TopicFilter> heard =
+        silent.stream()
+            .filter(it -> topics.stream().anyMatch(topic -> it.match(topic) != null))
+            .toList();
+    if (!heard.isEmpty()) {
+      ConflictRetry.OWN.commit(
+          database, it -> heard.forEach(new StoredSession(it.local())::noteMessage));
+      silent.removeAll(heard);
+    }
+  }
+
+  /** Returns the signs that this broker withholds messages, or can lose them. */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    if (System.nanoTime() - beginNanos > SILENCE_MAX.toNanos()) {
+      silent.forEach(
+          filter ->
+              warnings.add(
+                  "no message has matched "
+                      + filter
+                      + " yet: check the filter, and that the broker lets this node read the topics"));
+    }
+    if (hasLowerQos) {
+      warnings.add(
+          "the broker grants only QoS 1, so a reading without a key can be stored twice: set qos to 1 to accept that");
+    }
+    connection
+        .sessionExpiry()
+        .ifPresent(
+            expiry ->
+                warnings.add(
+                    "the broker keeps waiting messages for "
+                        + expiry.toMinutes()
+                        + " minutes only, so a longer outage of this node loses them: raise its session expiry"));
+    return warnings;
   }
 
   private void know(boolean isKnown, String filter) {
@@ -129,16 +186,30 @@ final class Subscriptions {
     if (!requested.isEmpty()) {
       requested.forEach(filter -> state.filters().putIfAbsent(filter, 0));
       save();
-      connection.subscribe(requested, source.qos());
     }
-    if (!ending.isEmpty()) {
-      connection.unsubscribe(ending);
+    problem = "";
+    sendNext();
+  }
+
+  /**
+   * Sends the next filters. The ends follow the last subscription at once, so that few messages
+   * arrive twice.
+   */
+  private void sendNext() throws IOException {
+    if (!requested.isEmpty()) {
+      connection.subscribe(first(requested), source.qos());
+    }
+    if (requested.size() <= FILTERS_AT_ONCE && !ending.isEmpty()) {
+      connection.unsubscribe(first(ending));
     }
   }
 
-  void granted(Packet.Subscribed response) {
-    problem = "";
-    for (int i = 0; i < requested.size(); i++) {
+  private static List<String> first(List<String> filters) {
+    return filters.subList(0, Math.min(filters.size(), FILTERS_AT_ONCE));
+  }
+
+  void granted(Packet.Subscribed response) throws IOException {
+    for (int i = 0; i < first(requested).size(); i++) {
       int code = i < response.codes().size() ? response.codes().get(i) : FIRST_ERROR;
       state.filters().put(requested.get(i), 0);
       if (code >= FIRST_ERROR) {
@@ -151,16 +222,23 @@ final class Subscriptions {
             "the broker grants only QoS 0 for " + requested.get(i) + ", so messages can be lost";
       } else {
         state.filters().put(requested.get(i), source.qos());
+        hasLowerQos |= code < source.qos();
       }
     }
-    requested = List.of();
+    requested = requested.subList(first(requested).size(), requested.size());
     save();
+    if (!requested.isEmpty()) {
+      sendNext();
+    }
   }
 
-  void ended() {
-    ending.forEach(state.filters()::remove);
-    ending = List.of();
+  void ended() throws IOException {
+    first(ending).forEach(state.filters()::remove);
+    ending = ending.subList(first(ending).size(), ending.size());
     save();
+    if (!ending.isEmpty()) {
+      connection.unsubscribe(first(ending));
+    }
   }
 
   /** Returns whether the broker has responded to the last request. */

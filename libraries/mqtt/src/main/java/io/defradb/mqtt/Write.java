@@ -12,6 +12,10 @@ sealed interface Write {
   /** Forgets the ID of a message with QoS 2. */
   record Released(int id) implements Write {}
 
-  /** Stores a message that was rejected. */
-  record Retried(Rejection kept, Message message) implements Write {}
+  /**
+   * Stores a kept message.
+   *
+   * @param isRequested whether a user has asked for it, who has thereby decided about repetitions
+   */
+  record Retried(KeptMessages.Kind kind, Rejection kept, boolean isRequested) implements Write {}
 }

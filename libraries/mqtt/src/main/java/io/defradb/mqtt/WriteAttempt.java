@@ -1,81 +1,123 @@
 package io.defradb.mqtt;
 
 import io.defradb.db.ingest.IngestException;
-import io.defradb.db.ingest.IngestOperation;
 import io.defradb.db.ingest.IngestResult;
 import io.defradb.db.ingest.IngestTransaction;
+import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.mqtt.MqttIntake.Count;
+import io.defradb.fleet.mqtt.MqttIntake.Rejection;
+import io.defradb.mqtt.KeptMessages.Kind;
 import io.defradb.mqtt.mapping.Message;
 import io.defradb.mqtt.mapping.MessageMapper;
-import io.defradb.mqtt.mapping.TopicMapping;
+import io.defradb.mqtt.mapping.Reading;
 import io.defradb.mqtt.wire.BrokerConnection;
 import io.defradb.mqtt.wire.Packet;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies writes in one transaction, which has their documents, their rejections and the state of
- * the session. Not thread-safe.
+ * Applies writes in one transaction, which has their documents, their kept messages and the state
+ * of the session. Not thread-safe.
  */
 final class WriteAttempt {
   private static final String NEWER_VALUES = "the document of its key may have newer values";
+  private static final String DOUBTFUL =
+      "the broker may have delivered the message before: discard it, or retry if it is missing";
+
+  /** After this number of failed attempts, all readings of a message count as unfit. */
+  private static final int MISFITS_MAX = 20;
+
+  private static final int READINGS_MAX = 2_000;
 
   private final IngestTransaction ingest;
-  private final UnseenPaths paths;
   private final MessageMapper mapper;
+  private final RuleWatch watch;
   private final Deliveries deliveries;
-  private final RejectedMessages rejected;
+  private final FieldTimes times;
+  private final Map<Kind, KeptMessages> kept = new EnumMap<>(Kind.class);
+  private int storedReadings;
 
-  /** A message has failed after it may have changed the transaction, which must be discarded. */
+  /** A reading has failed after it may have changed the transaction, which must be discarded. */
   static final class MisfitException extends DefraException {
     private static final long serialVersionUID = 1L;
 
-    MisfitException(String reason) {
-      super(ErrorCode.INVALID_VALUE, reason);
-    }
+    /** The position of the reading among those of its message. */
+    final int reading;
 
-    MisfitException(IngestException cause) {
+    MisfitException(int reading, DefraException cause) {
       super(cause.code(), cause.text(), cause.context(), cause.getCause());
+      this.reading = reading;
     }
   }
 
-  WriteAttempt(
-      IngestTransaction ingest, MessageMapper mapper, UnseenPaths paths, RecentReleases releases) {
-    this.paths = paths;
-    this.ingest = ingest;
-    this.mapper = mapper;
-    this.deliveries = new Deliveries(ingest.transaction().local(), releases);
-    this.rejected = new RejectedMessages(ingest.transaction());
+  private enum Occasion {
+    NEW,
+    RETAINED,
+    DOUBTFUL,
+    RETRY,
+    /** The retry of a message whose documents lack the values of wrong paths. */
+    COMPLETION
   }
 
   /**
-   * Applies a write, and returns its result; {@code null} if it has no message.
-   *
-   * @param misfit why an earlier attempt has failed on this write; {@code null} = none has
-   * @throws MisfitException if the message does not fit the stored data
+   * The result of a message, with the first reason of each collection that has rejected a reading.
    */
-  @Nullable Count apply(Write write, @Nullable String misfit) {
+  private record Result(Count count, Map<String, String> reasons) {}
+
+  WriteAttempt(
+      IngestTransaction ingest, MessageMapper mapper, RuleWatch watch, RecentReleases releases) {
+    this.ingest = ingest;
+    this.mapper = mapper;
+    this.watch = watch;
+    this.deliveries = new Deliveries(ingest.transaction().local(), releases);
+    this.times = new FieldTimes(ingest.transaction().local());
+  }
+
+  /**
+   * Returns whether the transaction is small enough for a further message, which can be an array.
+   */
+  boolean hasRoom() {
+    return storedReadings < READINGS_MAX;
+  }
+
+  /**
+   * Applies a write, and returns its result; {@code null} if it has no message, or is skipped.
+   *
+   * @param misfits why earlier attempts have failed on readings of this write, by their positions
+   * @throws MisfitException if a reading does not fit the stored data
+   */
+  @Nullable Count apply(Write write, Map<Integer, String> misfits) {
     if (write instanceof Write.Received received) {
-      return receive(received.packet(), received.message(), misfit);
+      return receive(received.packet(), received.message(), misfits);
     }
     if (write instanceof Write.Retried retried) {
-      Result result = store(retried.message(), retried.kept().size(), Occasion.RETRY, misfit);
-      if (result.count == Count.REJECTED) {
-        rejected.explain(retried.kept(), result.reason);
-      } else {
-        rejected.resolve(retried.kept());
-      }
-      return result.count;
+      return retry(retried, misfits);
     }
     deliveries.release(((Write.Released) write).id());
     return null;
   }
 
-  private Count receive(Packet.Publish packet, Message message, @Nullable String misfit) {
-    TopicMapping mapping = mapper.find(message.topic());
+  private Count receive(Packet.Publish packet, Message message, Map<Integer, String> misfits) {
+    List<Reading> readings =
+        read(
+            message,
+            packet.size(),
+            "the message is larger than " + BrokerConnection.MESSAGE_BYTES_MAX + " bytes");
     boolean isJudged =
-        packet.qos() == 2 || (packet.qos() == 1 && mapping != null && mapping.rule().isUpdating());
+        packet.qos() == 2
+            || (packet.qos() == 1 && readings.stream().anyMatch(it -> it.rule().isUpdating()));
     Deliveries.Verdict delivery = isJudged ? deliveries.take(packet) : Deliveries.Verdict.NEW;
     if (delivery == Deliveries.Verdict.STORED) {
       return Count.REPEATED;
@@ -84,75 +126,175 @@ final class WriteAttempt {
         packet.isRetained()
             ? Occasion.RETAINED
             : delivery == Deliveries.Verdict.NEW ? Occasion.NEW : Occasion.DOUBTFUL;
-    Result result = store(message, packet.size(), occasion, misfit);
-    if (result.count == Count.REJECTED) {
-      rejected.add(
-          message,
-          packet.size(),
-          mapping == null ? "" : mapping.rule().collection(),
-          result.reason);
+    Result result = store(message, readings, any -> true, occasion, misfits);
+    result.reasons.forEach(
+        (collection, reason) ->
+            kept(Kind.REJECTED).add(message, packet.size(), collection, reason));
+    if (occasion == Occasion.NEW) {
+      observe(message, readings, result, packet);
     }
     return result.count;
   }
 
-  private enum Occasion {
-    NEW,
-    RETAINED,
-    DOUBTFUL,
-    RETRY
+  /** Keeps a message that a corrected path would store with more values. */
+  private void observe(
+      Message message, List<Reading> readings, Result result, Packet.Publish packet) {
+    Map<String, Set<String>> suspects = new TreeMap<>();
+    for (Reading reading : readings) {
+      if (!(reading instanceof Reading.Unfit) && !reading.missing().isEmpty()) {
+        suspects
+            .computeIfAbsent(reading.rule().collection(), any -> new TreeSet<>())
+            .addAll(watch.suspects(reading.rule(), message.topic(), reading.missing()));
+      }
+    }
+    watch.note(message, readings);
+    suspects.forEach(
+        (collection, fields) -> {
+          if (!fields.isEmpty()
+              && !result.reasons.containsKey(collection)
+              && packet.size() <= KeptMessages.PAYLOAD_BYTES_MAX) {
+            kept(Kind.INCOMPLETE).add(message, packet.size(), collection, String.join(",", fields));
+          }
+        });
   }
 
-  private record Result(Count count, String reason) {}
+  private @Nullable Count retry(Write.Retried retried, Map<Integer, String> misfits) {
+    Rejection old = retried.kept();
+    if (!retried.isRequested() && List.of(DOUBTFUL, NEWER_VALUES).contains(old.reason())) {
+      return null;
+    }
+    var message = new Message(old.topic(), old.payload(), old.time());
+    List<Reading> readings =
+        read(message, old.size(), "only the beginning of the payload was kept");
+    Predicate<Reading> isOwn = it -> it.rule().collection().equals(old.collection());
+    if (retried.kind() == Kind.INCOMPLETE) {
+      List<String> lacking = List.of(old.reason().split(",", -1));
+      if (readings.stream()
+          .noneMatch(
+              it ->
+                  isOwn.test(it)
+                      && it instanceof Reading.Values found
+                      && !Collections.disjoint(found.values().keySet(), lacking))) {
+        return null;
+      }
+      kept(Kind.INCOMPLETE).resolve(old);
+      return store(message, readings, isOwn, Occasion.COMPLETION, misfits).count == Count.STORED
+          ? Count.STORED
+          : null;
+    }
+    // The other collections have their documents already, or have kept the message themselves.
+    Result result =
+        store(
+            message,
+            readings,
+            readings.stream().anyMatch(isOwn) ? isOwn : any -> true,
+            Occasion.RETRY,
+            misfits);
+    String reason =
+        readings.isEmpty()
+            ? "no rule matches the topic"
+            : result.reasons.values().stream().findFirst().orElse(null);
+    if (reason == null) {
+      kept(Kind.REJECTED).resolve(old);
+      return result.count;
+    }
+    if (!reason.equals(old.reason())) {
+      kept(Kind.REJECTED).explain(old, reason);
+    }
+    return Count.REJECTED;
+  }
 
-  private Result store(Message message, int size, Occasion occasion, @Nullable String misfit) {
-    TopicMapping mapping = mapper.find(message.topic());
-    if (occasion == Occasion.RETAINED && NEWER_VALUES.equals(misfit)) {
-      return new Result(Count.IGNORED, "");
+  private List<Reading> read(Message message, int size, String ifShortened) {
+    return size == message.payload().length()
+        ? mapper.read(message)
+        : mapper.rules(message.topic()).stream()
+            .<Reading>map(
+                rule ->
+                    rule.collection().isEmpty()
+                        ? new Reading.Empty(rule, Set.of())
+                        : new Reading.Unfit(rule, ifShortened))
+            .toList();
+  }
+
+  private Result store(
+      Message message,
+      List<Reading> readings,
+      Predicate<Reading> isChosen,
+      Occasion occasion,
+      Map<Integer, String> misfits) {
+    Set<Count> counts = EnumSet.noneOf(Count.class);
+    Map<String, String> reasons = new LinkedHashMap<>();
+    if (readings.isEmpty() && !mapper.isSubscribed(message.topic())) {
+      reasons.put("", "no rule matches the topic"); // it has waited for a rule that was removed
     }
-    if (mapping == null || misfit != null) {
-      return new Result(Count.REJECTED, misfit == null ? "no rule matches the topic" : misfit);
+    for (int i = 0; i < readings.size(); i++) {
+      Reading reading = readings.get(i);
+      String reason =
+          reading instanceof Reading.Unfit unfit
+              ? unfit.reason()
+              : misfits.size() < MISFITS_MAX
+                  ? misfits.get(i)
+                  : misfits.getOrDefault(i, misfits.values().iterator().next());
+      if (!isChosen.test(reading) || reading instanceof Reading.Empty) {
+        continue;
+      }
+      if (reason == null && reading instanceof Reading.Values found) {
+        if (found.isRepeatable()
+            || (occasion != Occasion.RETAINED && occasion != Occasion.DOUBTFUL)) {
+          counts.add(store(i, found, message.time(), occasion));
+        } else if (occasion
+            == Occasion.DOUBTFUL) { // a retained copy would add a document at each subscription
+          reasons.putIfAbsent(reading.rule().collection(), DOUBTFUL);
+        }
+      } else if (reason != null
+          && !(occasion == Occasion.RETAINED && reason.equals(NEWER_VALUES))) {
+        reasons.putIfAbsent(reading.rule().collection(), reason);
+      }
     }
-    if (mapping.rule().collection().isEmpty()) {
-      return new Result(Count.IGNORED, "");
+    Count count =
+        !reasons.isEmpty()
+            ? Count.REJECTED
+            : counts.contains(Count.STORED)
+                ? Count.STORED
+                : counts.isEmpty() ? Count.IGNORED : Count.REPEATED;
+    return new Result(count, reasons);
+  }
+
+  private Count store(int position, Reading.Values reading, Instant received, Occasion occasion) {
+    boolean isState = reading.rule().isUpdating();
+    boolean isOld = occasion == Occasion.RETRY || occasion == Occasion.COMPLETION;
+    boolean isUpdating =
+        isState
+            ? occasion == Occasion.NEW || (isOld && times.covers(received))
+            : occasion == Occasion.COMPLETION;
+    Map<String, Value> values =
+        isState && isOld ? times.withoutNewer(reading, received) : reading.values();
+    if (values.isEmpty() && !reading.values().isEmpty()) {
+      return Count.REPEATED;
     }
-    if (size > message.payload().length()) {
-      return new Result(
-          Count.REJECTED,
-          occasion == Occasion.RETRY
-              ? "only the beginning of the payload was kept"
-              : "the message is larger than " + BrokerConnection.MESSAGE_BYTES_MAX + " bytes");
-    }
-    boolean isUpdating = mapping.rule().isUpdating() && occasion == Occasion.NEW;
-    TopicMapping.Write write;
+    storedReadings++;
+    IngestResult.Status status;
     try {
-      write = mapping.write(message, isUpdating);
-    } catch (DefraException unfit) {
-      return new Result(Count.REJECTED, unfit.getMessage());
+      status = ingest.apply(reading.operation(values, isUpdating)).status();
+    } catch (IngestException unfit) {
+      throw new MisfitException(position, unfit);
     }
-    if (occasion == Occasion.RETAINED && !write.isRepeatable()) {
-      return new Result(Count.IGNORED, ""); // each new subscription would add a document
-    }
-    if (occasion == Occasion.DOUBTFUL && !write.isRepeatable()) {
-      return new Result(
-          Count.REJECTED,
-          "the broker may have delivered the message before: discard it, or retry if it is missing");
-    }
-    paths.note(mapping.rule(), write.missingPaths());
-    IngestResult.Status status = ingest(write.operation());
     if (status == IngestResult.Status.UPDATED && !isUpdating) {
       throw new MisfitException(
-          mapping.rule().isUpdating()
-              ? NEWER_VALUES
-              : "another message has had the same key: add a field to the key, or `update: true` to the rule");
+          position,
+          new DefraException(
+              ErrorCode.INVALID_VALUE,
+              isState
+                  ? NEWER_VALUES
+                  : "another message has had the same key: add a field to the key, or `update: true` to the rule"));
     }
-    return new Result(status == IngestResult.Status.UNCHANGED ? Count.REPEATED : Count.STORED, "");
+    if (isState) {
+      times.note(reading, values.keySet(), received);
+    }
+    return status == IngestResult.Status.UNCHANGED ? Count.REPEATED : Count.STORED;
   }
 
-  private IngestResult.Status ingest(IngestOperation operation) {
-    try {
-      return ingest.apply(operation).status();
-    } catch (IngestException unfit) {
-      throw new MisfitException(unfit);
-    }
+  private KeptMessages kept(Kind kind) {
+    return kept.computeIfAbsent(kind, any -> new KeptMessages(ingest.transaction(), kind));
   }
 }

@@ -56,10 +56,20 @@ class DeliveriesTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void givenACrashedBroker_whenItRepeatsItsSavedQueue_thenTheMessagesAreDoubtful(int qos) {
-    deliverAll(qos, 1, 3);
+    deliverAll(qos, 1, 4);
+    releases.noteBreak();
 
-    assertThat(IntStream.rangeClosed(1, 4).mapToObj(id -> deliver(qos, id, false)))
+    assertThat(IntStream.rangeClosed(2, 5).mapToObj(id -> deliver(qos, id, false)))
         .containsExactly(Verdict.DOUBTFUL, Verdict.DOUBTFUL, Verdict.DOUBTFUL, Verdict.NEW);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void givenRisingIds_whenTheyBeginAgainWithinOrWithAConnection_thenEqualMessagesAreNew(int qos) {
+    deliverAll(qos, 1, 3_000);
+    deliverAll(qos, 2, 3_000);
+    releases.noteBreak();
+    deliverAll(qos, 1, 3);
   }
 
   @Test

@@ -179,7 +179,7 @@ class MqttSubscriberTest {
   }
 
   @Test
-  void givenMessagesThatDoNotFit_thenTheOthersAreStoredAndARetryStoresWhatFitsLater()
+  void givenMessagesThatDoNotFit_thenTheOthersAreStoredAndACorrectedRuleStoresWhatFitsLater()
       throws Exception {
     subscribe(broker.url(), "5");
     broker.publish(
@@ -209,21 +209,22 @@ class MqttSubscriberTest {
         broker.url(),
         "5",
         "  - {topic: keyed/+sensor, collection: Reading, fields: [n, value], update: true}");
-    assertThat(subscriber.retry()).isEqualTo(new MqttIntake.Retry(1, 4));
+    soon().untilAsserted(() -> assertThat(site.account()).containsExactly("mqtt_rejected 3"));
+
     assertThat(site.values("Reading", "n", "value"))
-        .containsExactlyInAnyOrder("[1,1]", "[2,2]", "[6,6]");
-    assertThat(site.account()).containsExactly("mqtt_rejected 4");
-    assertThat(subscriber.discard(3)).isEqualTo(2);
+        .containsExactlyInAnyOrder("[1,3]", "[2,2]", "[6,6]");
+    assertThat(subscriber.retry()).isEqualTo(new MqttIntake.Retry(0, 3));
+    assertThat(subscriber.discard(3)).isEqualTo(1);
     assertThat(subscriber.rejections(0, 10)).extracting(Rejection::number).containsExactly(4L, 5L);
   }
 
   @Test
-  void givenMoreRejectedMessagesThanAreKept_thenTheNewestStayAndAllAreCounted() throws Exception {
+  void givenMoreKeptMessagesThanAreKept_thenTheNewestStayAndAllAreCounted() throws Exception {
     subscribe(broker.url(), "5");
-    int count = RejectedMessages.COUNT_MAX + 50;
+    int count = KeptMessages.COUNT_MAX + 50;
     broker.publish("plain/pump", 1, Collections.nCopies(count, "warm"));
     awaitCount(Count.REJECTED, count);
-    assertThat(subscriber.status().kept()).isEqualTo(RejectedMessages.COUNT_MAX);
+    assertThat(subscriber.status().kept()).isEqualTo(KeptMessages.COUNT_MAX);
     assertThat(subscriber.rejections(0, 1)).extracting(Rejection::number).containsExactly(51L);
     assertThat(site.account()).containsExactly("mqtt_rejected " + count);
   }
@@ -259,9 +260,9 @@ class MqttSubscriberTest {
   }
 
   @Test
-  void givenARuleThatDoesNotFitItsType_thenMessagesWaitAtTheBroker() throws Exception {
+  void givenNoRuleThatFitsItsType_thenMessagesWaitAtTheBroker() throws Exception {
     subscribe(broker.url(), "5");
-    configure(broker.url(), "5", RULES.replace("value: value", "value: valeu"));
+    configure(broker.url(), "5", "  - {topic: plain/+sensor, collection: Sample, value: valeu}");
     awaitProblem("no field \"valeu\"");
     broker.publish("plain/pump", 1, List.of("1", "2"));
     configure(broker.url(), "5", RULES);

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,8 +31,7 @@ class PayloadsTest {
     var packet = new Packet.Publish(topic, 1, 1, false, false, bytes, bytes.length());
     writer.write(
         MqttReader.parse("broker: mqtt://localhost\ntopics:\n  - {" + rule + "}"),
-        new ArrayList<>(
-            List.of(new Write.Received(packet, new Message(topic, bytes, NOW, UUID.randomUUID())))),
+        new ArrayList<>(List.of(new Write.Received(packet, new Message(topic, bytes, NOW)))),
         result -> {});
   }
 
@@ -49,7 +47,10 @@ class PayloadsTest {
       topic: +device/events/rpc, epoch: seconds, fields: {at: params.ts, power: "params.switch:0.apower"} | shelly/events/rpc | {"params":{"ts":1700000000.04,"switch:0":{"apower":8.9}}} | at power | ["2023-11-14T22:13:20.04Z",8.9]
       topic: shellies/+device/relay/+channel, value: on | shellies/a/relay/0 | off | channel on | [0,false]
       topic: t, value: power, time: at, set: {channel: 7} | t | ` 21.50 ` | power at channel | [21.5,"2026-10-25T01:30:05Z",7]
-      topic: t, value: text | t | ` 007 ` | text | [" 007 "]
+      topic: t, fields: [power, on, channel, text] | t | {"power":"317.25","on":"ON","channel":"7","text":1.50} | power on channel text | [317.25,true,7,"1.50"]
+          topic: t | t | {"power":"21,5","on":1,"at":"2026-01-10 22:55:31.5+0100"} | power on at | [21.5,true,"2026-01-10T22:55:31.5+01:00"]
+          topic: t, timeZone: "+01:00" | t | {"power":nan,"channel":1,"at":"2026/07/10 12:00"} | power at | [null,"2026-07-10T11:00:00Z"]
+          topic: t, value: text | t | ` 007 ` | text | [" 007 "]
       topic: t, value: raw | t | ab | raw | ["6162"]
       topic: t, value: json | t | {"a":[1,null]} | json | [{"a":[1,null]}]
       topic: t, fields: {power: a.b.1, channel: c.d} | t | {"a":{"b":[1,2]},"c.d":3} | power channel | [2,3]
@@ -73,16 +74,16 @@ class PayloadsTest {
       topic: t, timeZone: Europe/Berlin | t | {"at":"2026-10-25T02:05:00"} | occurs twice
       topic: t | t | {"at":1700000000} | epoch
       topic: t, epoch: seconds | t | {"at":1700000000123} | too late
-      topic: t | t | {"power":nan} | power
+      topic: t | t | {"at":"01/02/2026 12:00:00Z"} | begins with its year
       topic: t | t | {"power":9007199254740993} | power
       topic: t | t | 21.5 | not a JSON object
-      topic: t, value: power | t | 21,5 | power
-      topic: t, value: power | t | `` | power
-      topic: t, value: channel | t | 1.5 | channel
+      topic: t, value: power | t | 1,234 | thousands or a fraction
+
+      topic: t, value: channel | t | 1.5 | the field is an Int
       topic: t, value: on | t | toggle | on
       topic: t/+channel, value: power | t/x | 1 | channel
       topic: t/+device | t/a | {"device":"b"} | another value
-      topic: t, fields: {power: ENERGY.Power} | t | {"Uptime":5} | none of the values
+
       """)
   void givenAPayloadThatDoesNotFit_thenItIsKeptWithTheCause(
       String rule, String topic, String payload, String cause) {

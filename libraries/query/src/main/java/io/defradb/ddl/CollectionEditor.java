@@ -65,24 +65,25 @@ public final class CollectionEditor {
   }
 
   /**
-   * Adds types like {@link #add}, and gives those that exist the fields and indexes that they lack.
+   * Adds types like {@link #add}, and gives existing types the fields and indexes that they lack,
+   * and the defaults and deprecations of the text. {@link SchemaFile#remaining} names what remains.
    */
   public List<CollectionVersion> addOrExtend(Transaction transaction, String sdl) {
     return apply(
         transaction, new RepeatedTypes(transaction.catalog()).asExtensions(reader.readAll(sdl)));
   }
 
-  private List<CollectionVersion> apply(Transaction transaction, SdlTypes types) {
+  List<CollectionVersion> apply(Transaction transaction, SdlTypes types) {
     Catalog catalog = transaction.catalog();
     List<CollectionVersion> before = catalog.active();
     catalog.atomically(
         () -> {
-          var deprecations = new Deprecations(types, catalog);
-          List<CollectionDraft> extensions = deprecations.additions();
+          var properties = new FieldProperties(types, catalog);
+          List<CollectionDraft> extensions = properties.additions();
           add(transaction, types.added(), extensions);
           if (!extensions.isEmpty()) {
             extend(transaction, types.added(), extensions);
-            deprecations.store();
+            properties.store();
           }
         });
     DeferredChanges.applyToAddedFields(transaction, before);

@@ -50,7 +50,7 @@ final class DocumentMove {
       Transaction transaction, Transaction before, Principal principal, Set<String> replacedIds) {
     this.transaction = transaction;
     this.before = before;
-    this.writer = transaction.writer(principal);
+    this.writer = transaction.writer(principal).forCopies();
     replacedIds.forEach(id -> replaced.put(id, transaction.catalog().activeById(id).orElseThrow()));
   }
 

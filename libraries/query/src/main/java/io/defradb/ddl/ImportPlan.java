@@ -8,14 +8,17 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.graphql.schema.ReservedNames;
 import io.defradb.graphql.view.ViewValidator;
+import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.IndexRequest;
+import io.defradb.schema.RelationSides;
 import io.defradb.schema.change.VersionUnion;
 import io.defradb.schema.rule.Definition;
 import io.defradb.schema.rule.SchemaValidator;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Computes and stores the catalog that results from importing verified versions. Use one object per
@@ -72,8 +76,12 @@ final class ImportPlan {
     return List.copyOf(omitted);
   }
 
-  /** Validates the plan, drops the replaced collections and stores what differs. */
-  void store() {
+  /**
+   * Validates the plan, drops the replaced collections and stores what differs.
+   *
+   * @param defers is offered the versions of a long history that repeat another version
+   */
+  void store(Predicate<CollectionVersion> defers) {
     List<CollectionVersion> changes =
         planned.values().stream().filter(it -> !isStored(it)).toList();
     if (!changes.isEmpty()) {
@@ -81,14 +89,17 @@ final class ImportPlan {
           .checkNew(definitions(planned.values()), definitions(catalog.active()), Set.of());
       changes.stream()
           .filter(CollectionVersion::isActive)
-          .forEach(it -> CollectionEditor.requirePolicy(it, catalog.all()));
+          .forEach(it -> CollectionEditor.requirePolicy(it, catalog.versionsOf(it.collectionId())));
       var views = new ViewValidator(catalog);
       if (!newIds.isEmpty()) {
         EvictionHistory.beforeDrop(transaction, newIds.keySet());
         catalog.remove(newIds.keySet());
       }
       ReservedNames.checkDescribed(changes, CollectionEditor.all(catalog));
-      catalog.put(changes);
+      catalog.put(
+          changes.size() <= SchemaImport.VERSIONS_TOGETHER_MAX
+              ? changes
+              : changes.stream().filter(it -> !(isNewRepeat(it) && defers.test(it))).toList());
       views.check();
     }
     remotes.forEach(
@@ -96,9 +107,20 @@ final class ImportPlan {
             remote.indexes().forEach(index -> addIndex(catalog.requireByName(name), index)));
   }
 
+  private boolean isNewRepeat(CollectionVersion version) {
+    return !version.isActive()
+        && catalog.anyByVersionId(version.versionId()).isEmpty()
+        && version
+            .previousVersionId()
+            .map(planned::get)
+            .filter(it -> it.fields().equals(version.fields()))
+            .isPresent();
+  }
+
   private void plan(CollectionVersion remote, List<CollectionVersion> history) {
     List<CollectionVersion> known = versionsOf(remote, planned.values());
-    known.forEach(version -> requireCompatible(version, remote));
+    List<CollectionVersion> knownShapes = VersionUnion.withDistinctFields(known);
+    knownShapes.forEach(version -> requireCompatible(version, remote));
     CollectionVersion local =
         catalog
             .activeByName(remote.name())
@@ -113,7 +135,7 @@ final class ImportPlan {
         continue;
       }
       if (VersionUnion.conflict(version, active).isPresent()
-          || known.stream().anyMatch(it -> VersionUnion.conflict(version, it).isPresent())) {
+          || knownShapes.stream().anyMatch(it -> VersionUnion.conflict(version, it).isPresent())) {
         omitted.add(
             "version "
                 + version.versionId()
@@ -163,11 +185,49 @@ final class ImportPlan {
     if (remote.isBranchable() && !isBranchable) {
       omitted.add("@branchable of " + remote.name() + ", which already has documents");
     }
-    return new VersionUnion(local, remote)
+    return new VersionUnion(withNamesOfPairs(local, remote), remote)
         .basedOn(isReplaced || isAhead(remote, local, known, history))
         .withSettings(policy, isBranchable, local.vectorEmbeddings())
         .withIndexes(local.indexes())
         .withIdentity(local.identity().and(remote.identity(), remote.name()));
+  }
+
+  /** Gives a link the other node's name of its relation if only that node has the other side. */
+  private CollectionVersion withNamesOfPairs(CollectionVersion local, CollectionVersion remote) {
+    Map<String, String> names = new HashMap<>();
+    for (CollectionField link : remote.fields()) {
+      CollectionField own = local.field(link.name()).orElse(null);
+      String name = link.relationName();
+      for (CollectionVersion target :
+          link.isPrimary() ? remotes.values() : List.<CollectionVersion>of()) {
+        if (own != null
+            && name != null
+            && !name.equals(own.relationName())
+            && RelationSides.leadsTo(remote, link, target)
+            && RelationSides.otherSide(remote, link, target).isPresent()
+            && catalog
+                .activeByName(target.name())
+                .map(it -> VersionUnion.retarget(it, newIds))
+                .flatMap(
+                    it ->
+                        it.fields().stream()
+                            .filter(
+                                side ->
+                                    !side.isInSchema()
+                                        && side.kind().isRelation()
+                                        && Objects.equals(side.relationName(), own.relationName()))
+                            .findAny())
+                .isEmpty()) {
+          names.put(link.name(), name);
+          names.put(RelationSides.keyName(link.name()), name);
+        }
+      }
+    }
+    return local.withFields(
+        local.fields().stream()
+            .map(it -> Optional.ofNullable(names.get(it.name())).map(it::inRelation).orElse(it))
+            .toList(),
+        local.schema());
   }
 
   /**

@@ -11,21 +11,29 @@ import io.defradb.schema.IndexRequest;
 import io.defradb.schema.SchemaFieldKind;
 import io.defradb.schema.draft.CollectionDraft;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Converts the definitions of types that exist into extensions by what these types lack. */
 record RepeatedTypes(Catalog catalog) {
-  /** Throws INVALID_SCHEMA if a definition differs in more than additions. */
+  /** Throws INVALID_SCHEMA if a definition needs a change that is impossible. */
   SdlTypes asExtensions(SdlTypes types) {
     List<CollectionDraft> added = new ArrayList<>();
     List<CollectionDraft> extensions = new ArrayList<>(types.extensions());
+    Set<String> marks = new HashSet<>(types.marks());
     for (CollectionDraft draft : types.added()) {
-      catalog
-          .activeByName(draft.name())
-          .ifPresentOrElse(
-              stored -> extensions.add(additions(draft, stored)), () -> added.add(draft));
+      CollectionVersion stored = catalog.activeByName(draft.name()).orElse(null);
+      if (stored == null) {
+        added.add(draft);
+      } else {
+        extensions.add(additions(draft, stored));
+        draft.fields().stream()
+            .filter(it -> it.deprecation() != null)
+            .forEach(it -> marks.add(draft.name() + "." + it.name()));
+      }
     }
-    return new SdlTypes(added, extensions, types.marks());
+    return new SdlTypes(added, extensions, marks);
   }
 
   /**
@@ -46,26 +54,30 @@ record RepeatedTypes(Catalog catalog) {
             "Name",
             draft.name(),
             "Remedy",
-            "add its new fields with `defradb client schema add --extend`");
+            "apply the changed types with `defradb client schema apply`, or add the new fields with `schema add --extend`");
       }
     }
   }
 
   private CollectionDraft additions(CollectionDraft draft, CollectionVersion stored) {
-    if ((draft.policy() != null && !draft.policy().equals(stored.policy()))
+    CollectionVersion.Policy policy = draft.policy();
+    if ((policy != null && !policy.hasResourceOf(stored.policy()))
         || (draft.isBranchable() && !stored.isBranchable())
         || !stored.vectorEmbeddings().containsAll(draft.vectorEmbeddings())) {
       throw different(
           "policies, embeddings and @branchable cannot be added this way", draft.name());
     }
     List<CollectionDraft.Field> fields =
-        draft.fields().stream().filter(it -> isNew(it, stored)).toList();
+        draft.fields().stream()
+            .filter(
+                it -> isNew(it, stored) || it.defaultValue() != null || it.deprecation() != null)
+            .toList();
     List<IndexRequest> indexes = draft.indexes().stream().filter(it -> isNew(it, stored)).toList();
     return new CollectionDraft(
         draft.name(),
         fields,
         indexes,
-        null,
+        policy == null || policy.fields().isEmpty() ? null : policy,
         draft.isMaterialized(),
         false,
         draft.isEmbeddedOnly(),
@@ -76,19 +88,14 @@ record RepeatedTypes(Catalog catalog) {
 
   private boolean isNew(CollectionDraft.Field field, CollectionVersion stored) {
     CollectionField existing = stored.field(field.name()).orElse(null);
-    boolean isCompatible =
-        existing == null
-            ? field.defaultValue() == null && field.sizeRequired() == 0
-            : hasKind(stored, existing, field.kind())
-                && field.crdt().isCounter() == existing.crdt().isCounter()
-                && (field.defaultValue() == null
-                    || field.defaultValue().equals(existing.defaultValue()));
-    if (!isCompatible) {
+    if (existing != null
+        && (!hasKind(stored, existing, field.kind())
+            || field.crdt().isCounter() != existing.crdt().isCounter()
+            || (field.sizeRequired() > 0 && field.sizeRequired() != existing.sizeRequired()))) {
       throw different(
-          existing == null
-              ? "a new field cannot have @default or @constraints"
-              : "a field cannot change its kind, @crdt or @default",
-          stored.name() + "." + field.name());
+              "a field cannot change its kind, @crdt or size", stored.name() + "." + field.name())
+          .with(
+              "Remedy", "add a field with another name, copy the values, and deprecate this field");
     }
     return existing == null;
   }

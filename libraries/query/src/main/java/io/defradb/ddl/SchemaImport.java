@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public record SchemaImport(Database database) {
+  /** Limits the memory of a transaction, because a version takes some kilobytes. */
+  static final int VERSIONS_TOGETHER_MAX = 2_000;
+
   /**
    * The collections to import, and the treatment of their existing documents.
    *
@@ -73,15 +77,46 @@ public record SchemaImport(Database database) {
   public record Result(List<Change> collections, List<String> omitted, Set<String> droppedIds) {}
 
   /**
-   * Imports collections in a transaction of its own.
+   * Imports collections in a transaction of its own. Of a long history, the versions that change
+   * nothing follow in further transactions; after an interruption, the next import adds them.
    *
    * @throws DefraException COLLECTION_NOT_FOUND, INVALID_SCHEMA, UNIQUE_VIOLATION
    */
   public Result apply(SchemaOffer offer, Request request) {
+    List<CollectionVersion> history = new ArrayList<>();
+    Result result =
+        inTransaction(
+            transaction -> {
+              history.clear();
+              return apply(transaction, offer, request, history::add);
+            });
+    for (int from = 0; from < history.size(); from += VERSIONS_TOGETHER_MAX) {
+      List<CollectionVersion> part =
+          history.subList(from, Math.min(history.size(), from + VERSIONS_TOGETHER_MAX));
+      inTransaction(transaction -> addMissing(transaction.catalog(), part));
+    }
+    return result;
+  }
+
+  private static int addMissing(Catalog catalog, List<CollectionVersion> versions) {
+    List<CollectionVersion> missing =
+        versions.stream()
+            .filter(
+                it ->
+                    !catalog.isRemoved(it.collectionId())
+                        && catalog.anyByVersionId(it.versionId()).isEmpty())
+            .toList();
+    if (!missing.isEmpty()) {
+      catalog.put(missing);
+    }
+    return missing.size();
+  }
+
+  private <T> T inTransaction(Function<Transaction, T> work) {
     return ConflictRetry.OWN.run(
         () -> {
           try (Transaction transaction = database.begin(false)) {
-            Result result = apply(transaction, offer, request);
+            T result = work.apply(transaction);
             transaction.commit();
             return result;
           }
@@ -95,22 +130,37 @@ public record SchemaImport(Database database) {
    * @throws DefraException COLLECTION_NOT_FOUND, INVALID_SCHEMA, UNIQUE_VIOLATION
    */
   public Result apply(Transaction transaction, SchemaOffer offer, Request request) {
+    return apply(transaction, offer, request, any -> false);
+  }
+
+  /** {@code defers} returns true for an inactive version that the caller stores later. */
+  private Result apply(
+      Transaction transaction,
+      SchemaOffer offer,
+      Request request,
+      Predicate<CollectionVersion> defers) {
     SchemaOffer selected = SchemaOffer.select(offer.versions(), request.collections(), any -> true);
     Set<String> omitted = new TreeSet<>(offer.omitted());
     omitted.addAll(selected.omitted());
-    List<CollectionVersion> versions = verified(selected.versions(), omitted);
+    List<CollectionVersion> versions =
+        verified(selected.versions(), transaction.catalog(), omitted);
     try (Transaction before = database.begin(true)) {
-      return apply(transaction, before, new ImportPlan(transaction, versions, omitted), request);
+      return apply(
+          transaction, before, new ImportPlan(transaction, versions, omitted), request, defers);
     }
   }
 
   private static Result apply(
-      Transaction transaction, Transaction before, ImportPlan plan, Request request) {
+      Transaction transaction,
+      Transaction before,
+      ImportPlan plan,
+      Request request,
+      Predicate<CollectionVersion> defers) {
     Catalog catalog = transaction.catalog();
     Map<String, CollectionVersion> former = SchemaOffer.activeByName(catalog.active());
     var move = new DocumentMove(transaction, before, request.principal(), plan.newIds().keySet());
     move.check(request.movesDocuments());
-    plan.store();
+    plan.store(defers);
     Map<String, Long> moved = move.run();
     List<Change> changes = new ArrayList<>();
     for (String name : plan.names()) {
@@ -137,14 +187,23 @@ public record SchemaImport(Database database) {
   }
 
   private static List<CollectionVersion> verified(
-      List<CollectionVersion> versions, Set<String> omitted) {
+      List<CollectionVersion> versions, Catalog catalog, Set<String> omitted) {
     var verifier = new VersionVerifier(versions);
-    Map<String, CollectionVersion> active = SchemaOffer.activeByName(versions);
+    var completion = new RelationCompletion(SchemaOffer.activeByName(versions));
     List<CollectionVersion> verified = new ArrayList<>();
     for (CollectionVersion version : versions) {
-      if (verifier.isValid(version)
+      // An offer can leave out the predecessor of a version that this node has.
+      boolean isStored =
+          catalog
+              .byVersionId(version.versionId())
+              .filter(
+                  it ->
+                      it.schema().equals(version.schema())
+                          && it.sources().equals(version.sources()))
+              .isPresent();
+      if ((isStored ? VersionVerifier.agreesWithSchema(version) : verifier.isValid(version))
           && version.fields().stream().allMatch(SchemaImport::holdsDefault)) {
-        verified.add(RelationCompletion.complete(version, active));
+        verified.add(completion.complete(version));
       } else if (version.isActive()) {
         throw new DefraException(
             ErrorCode.INVALID_SCHEMA,

@@ -13,6 +13,8 @@ import io.defradb.v019.schema.DefinitionJson;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collections with all their versions, as one node gives them to another.
@@ -28,7 +31,8 @@ import java.util.stream.Collectors;
  * @param omitted what the giving node has and the versions do not include, for users
  */
 public record SchemaOffer(List<CollectionVersion> versions, List<String> omitted) {
-  private static final int VERSIONS_MAX = 10_000;
+  private static final int VERSIONS_MAX = 200_000;
+  private static final String REPEATS = "RepeatedAs";
 
   public SchemaOffer {
     versions = List.copyOf(versions);
@@ -42,10 +46,15 @@ public record SchemaOffer(List<CollectionVersion> versions, List<String> omitted
     }
   }
 
-  /** Parses definitions in the form of {@code GET /collections}. */
+  /** Parses definitions in the form of {@code GET /collections}, which may be compact. */
   public static SchemaOffer read(JsonNode definitions, List<String> omitted) {
     List<CollectionVersion> versions = new ArrayList<>();
-    definitions.forEach(definition -> versions.add(DefinitionJson.read(definition)));
+    for (JsonNode definition : definitions) {
+      versions.add(DefinitionJson.read(definition));
+      for (JsonNode id : definition.path(REPEATS)) {
+        versions.add(versions.get(versions.size() - 1).repeatedAs(id.asText()));
+      }
+    }
     return new SchemaOffer(versions, omitted);
   }
 
@@ -54,6 +63,61 @@ public record SchemaOffer(List<CollectionVersion> versions, List<String> omitted
     json.beginArray();
     versions.forEach(version -> CollectionJson.writeWithSchema(json, version));
     json.endArray();
+  }
+
+  /**
+   * Writes the versions in the compact form. A definition lists the IDs of the inactive versions
+   * that follow it and change nothing else. Releases up to 0.3.0 ignore that list.
+   */
+  public void writeCompactDefinitions(JsonWriter json) {
+    Map<String, CollectionVersion> repeats = new HashMap<>();
+    Map<String, CollectionVersion> byId = new HashMap<>();
+    versions.forEach(version -> byId.put(version.versionId(), version));
+    for (CollectionVersion version : versions) {
+      version
+          .previousVersionId()
+          .map(byId::get)
+          .filter(
+              it -> it.repeatedAs(version.versionId()).equals(version.withFieldNumbers(List.of())))
+          .ifPresent(it -> repeats.putIfAbsent(it.versionId(), version));
+    }
+    repeats.values().forEach(it -> byId.remove(it.versionId()));
+    json.beginArray();
+    for (CollectionVersion version : versions) {
+      if (byId.containsKey(version.versionId())) {
+        CollectionJson.beginWithSchema(json, version).name(REPEATS).beginArray();
+        for (var next = repeats.get(version.versionId());
+            next != null;
+            next = repeats.get(next.versionId())) {
+          json.string(next.versionId());
+        }
+        json.endArray().endObject();
+      }
+    }
+    json.endArray();
+  }
+
+  /** Leaves out the inactive predecessors of the versions that the receiver has. */
+  public SchemaOffer without(Set<String> knownVersionIds) {
+    Map<String, CollectionVersion> left = new LinkedHashMap<>();
+    versions.forEach(version -> left.put(version.versionId(), version));
+    for (CollectionVersion known :
+        versions.stream().filter(it -> knownVersionIds.contains(it.versionId())).toList()) {
+      for (var older = previous(known, left); older != null; older = previous(older, left)) {
+        left.remove(older.versionId());
+      }
+    }
+    // Types in a cycle of relations are verified together.
+    Set<String> hashes =
+        left.values().stream().map(VersionVerifier::hashOf).collect(Collectors.toSet());
+    return new SchemaOffer(
+        versions.stream().filter(it -> hashes.contains(VersionVerifier.hashOf(it))).toList(),
+        omitted);
+  }
+
+  private static @Nullable CollectionVersion previous(
+      CollectionVersion version, Map<String, CollectionVersion> byId) {
+    return version.previousVersionId().map(byId::get).filter(it -> !it.isActive()).orElse(null);
   }
 
   /**
@@ -120,15 +184,24 @@ public record SchemaOffer(List<CollectionVersion> versions, List<String> omitted
     var hashedTogether =
         new HashMap<>(usable.stream().collect(Collectors.groupingBy(VersionVerifier::hashOf)));
     List<CollectionVersion> found = new ArrayList<>();
+    var completion = new RelationCompletion(active);
+    Set<String> reached = new HashSet<>(wanted);
     var open = new ArrayDeque<>(wanted);
     while (!open.isEmpty()) {
       for (CollectionVersion version : take(unvisited, open.remove())) {
         found.add(version);
         take(hashedTogether, VersionVerifier.hashOf(version))
             .forEach(it -> open.add(it.collectionId()));
-        RelationCompletion.complete(version, active)
+        completion
+            .complete(version)
             .fields()
-            .forEach(field -> field.kind().target(version.collectionId()).ifPresent(open::add));
+            .forEach(
+                field ->
+                    field
+                        .kind()
+                        .target(version.collectionId())
+                        .filter(reached::add)
+                        .ifPresent(open::add));
       }
     }
     return found;

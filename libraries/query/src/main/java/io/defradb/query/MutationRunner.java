@@ -66,7 +66,8 @@ public final class MutationRunner {
       return;
     }
     boolean isDelete = mutation instanceof Mutation.Delete;
-    boolean isSorted = isDelete || mutation instanceof Mutation.Create;
+    boolean isSorted =
+        isDelete || (mutation instanceof Mutation.Create create && !create.keepsOrder());
     var rows =
         new PlanNode.DocIdLookup(
             change.collection(), isSorted ? changed.sorted() : changed, isDelete);

@@ -42,12 +42,18 @@ public sealed interface Mutation extends RootField {
         selections());
   }
 
+  /**
+   * Creates documents.
+   *
+   * @param keepsOrder whether the response has the order of the inputs, not that of the DocIDs
+   */
   record Create(
       String responseName,
       String collection,
       List<Map<String, Value>> inputs,
       boolean isEncrypted,
       Set<String> encryptedFields,
+      boolean keepsOrder,
       List<Selection> selections)
       implements Mutation {}
 

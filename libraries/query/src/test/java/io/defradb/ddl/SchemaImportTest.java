@@ -22,6 +22,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -184,6 +185,44 @@ class SchemaImportTest {
   }
 
   /** Creates a database from SDL steps that are separated by semicolons. */
+  @Test
+  void givenLinkedTypesThatChanged_whenOfferedCompactlyAndInSteps_thenAllVersionsArrive() {
+    Replica hub =
+        node(
+            "type A { bs: [B] cs: [C] } type B { a: A } type C { a: A d: D @primary @relation(name: \"x\") } type D { c: C @primary @relation(name: \"y\") }");
+    Replica edge = node("type Own { n: Int }");
+    for (int change = 1; change <= 20; change++) {
+      hub.addSchema("extend type A { n" + change + ": Int }");
+      if (change % 10 == 0) {
+        Set<String> known =
+            edge.database()
+                .read(
+                    it ->
+                        it.catalog().active().stream()
+                            .map(CollectionVersion::versionId)
+                            .collect(Collectors.toSet()));
+        var json = new JsonWriter();
+        SchemaOffer.read(definitions(hub), List.of()).without(known).writeCompactDefinitions(json);
+        JsonNode compact = parse(Bytes.wrap(json.toBytes()).toUtf8());
+
+        assertThat(compact)
+            .hasSize(11 + 3 * 2); // the others have their first and their active version
+        pull(edge, compact, false);
+        assertThat(definitions(edge)).containsAll(definitions(hub));
+      }
+    }
+  }
+
+  @Test
+  void givenALinkWithAnotherName_whenThePeerHasItsOtherSide_thenBothSidesAreJoined() {
+    Replica hub = node("type A { bs: [B] } type B { a: A }");
+    Replica edge = node("type A {} type B { a: A @relation(name: \"B_a\") }");
+
+    pull(edge, hub, false);
+
+    assertThat(definitions(edge)).containsExactlyInAnyOrderElementsOf(definitions(hub));
+  }
+
   private static Replica node(String steps) {
     List<String> all = List.of(steps.split(";", -1));
     var node = new Replica(all.get(0), WriteRandom.of(new Random(steps.hashCode())), null);

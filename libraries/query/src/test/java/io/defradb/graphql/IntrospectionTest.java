@@ -200,8 +200,8 @@ class IntrospectionTest {
   }
 
   /**
-   * Removes the comparisons of strings and IDs, times as fields of aggregates, buckets, and
-   * analyses.
+   * Removes the comparisons of strings and IDs, times as fields and results of aggregates, buckets,
+   * the order of creates, and analyses.
    */
   private static void removeAdditions(JsonNode types) {
     Map<String, JsonNode> byName = new HashMap<>();
@@ -219,6 +219,13 @@ class IntrospectionTest {
           for (JsonNode field : type.get("fields")) {
             if (field.get("args").findValuesAsText("name").contains("bucket")) {
               remove(field.get("args"), "bucket");
+            }
+            if (field.get("name").asText().startsWith("create_")) {
+              remove(field.get("args"), "inputOrder");
+            }
+            if (field.get("name").asText().matches("_min|_max")
+                && field.at("/type/name").asText().equals("JSON")) {
+              ((ObjectNode) field.get("type")).put("name", "Float");
             }
             if (aggregated != null && field.at("/type/name").asText().equals("DateTime")) {
               remove(aggregated.get("enumValues"), field.get("name").asText());

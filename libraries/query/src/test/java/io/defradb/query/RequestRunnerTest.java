@@ -214,6 +214,7 @@ class RequestRunnerTest {
             List.of(Map.of("name", text("p")), Map.of("name", text("p"))),
             false,
             Set.of(),
+            false,
             List.of(Requests.field("_docID")));
     var update =
         new Mutation.Update(

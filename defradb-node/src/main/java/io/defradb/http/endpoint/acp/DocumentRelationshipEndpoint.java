@@ -25,11 +25,6 @@ record DocumentRelationshipEndpoint(Method method, boolean isWarning) implements
   private static final JsonShape ADDED = shape("add");
   private static final JsonShape REMOVED = shape("delete");
 
-  private static final String BODY =
-      "{\"type\":\"object\",\"properties\":{\"CollectionName\":{\"type\":\"string\"},"
-          + "\"DocID\":{\"type\":\"string\"},\"Relation\":{\"type\":\"string\"},"
-          + "\"TargetActor\":{\"type\":\"string\"}}}";
-
   @Override
   public Operation operation() {
     boolean isAdded = method == Method.POST;
@@ -41,7 +36,7 @@ record DocumentRelationshipEndpoint(Method method, boolean isWarning) implements
             isAdded
                 ? "Grant an actor a relation to a document"
                 : "Revoke an actor's relation to a document")
-        .jsonBody(BODY)
+        .jsonBody(ADDED)
         .answers(isAdded ? AcpEndpoints.EXISTED : AcpEndpoints.FOUND);
   }
 

@@ -21,10 +21,6 @@ record NodeRelationshipEndpoint(Method method, boolean isWarning) implements End
   private static final JsonShape ADDED = shape("add");
   private static final JsonShape REMOVED = shape("delete");
 
-  private static final String BODY =
-      "{\"type\":\"object\",\"properties\":{\"Relation\":{\"type\":\"string\"},"
-          + "\"TargetActor\":{\"type\":\"string\"}}}";
-
   @Override
   public Operation operation() {
     boolean isAdded = method == Method.POST;
@@ -37,7 +33,7 @@ record NodeRelationshipEndpoint(Method method, boolean isWarning) implements End
             isAdded
                 ? "Grant an actor a relation to the node"
                 : "Revoke an actor's relation to the node")
-        .jsonBody(BODY)
+        .jsonBody(ADDED)
         .answers(isAdded ? AcpEndpoints.EXISTED : AcpEndpoints.FOUND);
   }
 

@@ -20,12 +20,6 @@ record CreateBackupEndpoint(CheckpointSource source) implements Endpoint {
   static final String BINARY_SCHEMA = "{\"type\":\"string\",\"format\":\"binary\"}";
 
   private static final JsonShape SHAPE = JsonShape.of("BackupRequest").texts("known").flag("keys");
-  private static final String REQUEST =
-      """
-      {"type":"object","properties":{"known":{"type":"array","items":{"type":"string"},
-      "description":"IDs of the files that are not sent"},
-      "keys":{"type":"boolean","description":"Include the keys of the keyring"}}}\
-      """;
 
   @Override
   public Operation operation() {
@@ -36,7 +30,7 @@ record CreateBackupEndpoint(CheckpointSource source) implements Endpoint {
             "backup_create",
             "backup",
             "Stream a complete backup of the node")
-        .jsonBody(REQUEST)
+        .jsonBody(SHAPE)
         .answers(BINARY, BINARY_SCHEMA);
   }
 

@@ -33,7 +33,7 @@ record DownloadEndpoint(Transfers transfers) implements Endpoint {
             "backup_download",
             "backup",
             "Export documents to the client")
-        .jsonBody("{\"type\":\"object\",\"properties\":{" + ExportContent.PROPERTIES + "}}")
+        .jsonBody(BackupRequestBody.SHAPE)
         .answers(CreateBackupEndpoint.BINARY, CreateBackupEndpoint.BINARY_SCHEMA);
   }
 

@@ -14,13 +14,6 @@ import java.util.List;
 
 /** Chooses what an export writes, from the body of its request. */
 final class ExportContent {
-  static final String PROPERTIES =
-      """
-      "pretty":{"type":"boolean"},"collections":{"type":"array","items":{"type":"string"}},
-      "history":{"type":"boolean","description":"All commits as a CAR file"},
-      "types":{"type":"boolean","description":"Include the types and their policies"}\
-      """;
-
   private ExportContent() {}
 
   /** Returns the content, which reads {@code transaction}. Throws COLLECTION_NOT_FOUND. */

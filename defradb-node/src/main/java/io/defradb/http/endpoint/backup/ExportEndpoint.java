@@ -18,13 +18,6 @@ import java.util.List;
  * complete.
  */
 record ExportEndpoint(BackupPaths places) implements Endpoint {
-  private static final String REQUEST =
-      "{\"type\":\"object\",\"properties\":{\"filepath\":{\"type\":\"string\"},"
-          + "\"format\":{\"type\":\"string\"},"
-          + WarningResponses.PROPERTY
-          + ","
-          + ExportContent.PROPERTIES
-          + "}}";
 
   @Override
   public Operation operation() {
@@ -35,7 +28,7 @@ record ExportEndpoint(BackupPaths places) implements Endpoint {
             "backup_export",
             "backup",
             "Export documents to a file")
-        .jsonBody(REQUEST);
+        .jsonBody(BackupRequestBody.SHAPE);
   }
 
   @Override

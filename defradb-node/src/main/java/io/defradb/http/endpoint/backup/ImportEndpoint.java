@@ -37,13 +37,7 @@ record ImportEndpoint(BackupPaths places, Database database) implements Endpoint
             "backup_import",
             "backup",
             "Import documents from a file")
-        .jsonBody(
-            "{\"type\":\"object\",\"properties\":{\"filepath\":{\"type\":\"string\"},"
-                + "\"history\":{\"type\":\"boolean\",\"description\":\"A CAR file with commits\"},"
-                + "\"upload\":{\"type\":\"string\",\"description\":\"The id of an upload, instead of a path\"},"
-                + WarningResponses.PROPERTY
-                + ",\"progress\":{\"type\":\"boolean\",\"description\":\"Events while a large file"
-                + " is imported\"}}}");
+        .jsonBody(BackupRequestBody.SHAPE);
   }
 
   @Override

@@ -7,10 +7,6 @@ import java.util.List;
 
 /** Adds the warnings of an export or import to its HTTP response. */
 final class WarningResponses {
-  static final String PROPERTY =
-      "\"warnings\":{\"type\":\"boolean\",\"description\":\"Return warnings in the body instead of"
-          + " in headers\"}";
-
   private WarningResponses() {}
 
   /** Returns a response whose body stays empty, like the Go node's, unless the request asks. */

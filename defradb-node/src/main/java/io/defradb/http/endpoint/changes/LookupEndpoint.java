@@ -34,11 +34,6 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
   private static final int DOCUMENTS_MAX = 1_000;
   private static final JsonShape SHAPE =
       JsonShape.of("http.lookupRequest").text("collection").texts("docIDs");
-  private static final String BODY_SCHEMA =
-      """
-      {"type":"object","properties":{"collection":{"type":"string"},
-      "docIDs":{"type":"array","maxItems":1000,"items":{"type":"string"}}}}\
-      """;
   private static final String ANSWER_SCHEMA =
       """
       {"type":"object","properties":{"feedId":{"type":"string"},"seq":{"type":"integer"},
@@ -61,7 +56,7 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
             "changes_lookup",
             "changes",
             "Return the states and latest commits of documents, also of removed ones")
-        .jsonBody(BODY_SCHEMA)
+        .jsonBody(SHAPE)
         .answers(ANSWER_SCHEMA)
         .codedErrors();
   }

@@ -62,13 +62,6 @@ final class PutConsumerEndpoint implements Endpoint {
           .integer("ttlSeconds")
           .object("delivery", DELIVERY);
 
-  private static final String BODY_SCHEMA =
-      """
-      {"type":"object","required":["feedId","seq","ttlSeconds"],"properties":{
-      "feedId":{"type":"string"},"seq":{"type":"integer"},"ttlSeconds":{"type":"integer"},
-      "delivery":{"type":"object"}}}\
-      """;
-
   private final Feed feed;
 
   PutConsumerEndpoint(Feed feed) {
@@ -85,7 +78,7 @@ final class PutConsumerEndpoint implements Endpoint {
             "changes",
             "Retain document images from an entry on, for a limited time")
         .pathParameter("name", "the consumer's name", "{\"type\":\"string\"}")
-        .jsonBody(BODY_SCHEMA)
+        .jsonBody(SHAPE.requiring("feedId", "seq", "ttlSeconds"))
         .codedErrors();
   }
 

@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.collection;
 
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.ddl.CollectionFilter;
+import io.defradb.ddl.SchemaOffer;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
@@ -11,6 +12,7 @@ import io.defradb.http.Response;
 import io.defradb.http.SharedSchema;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.v019.schema.CollectionJson;
+import java.util.List;
 
 /**
  * The HTTP endpoint {@code GET /api/v0/collections}, which lists collection definitions with their
@@ -38,6 +40,10 @@ final class DescribeCollectionsEndpoint implements Endpoint {
             "get_inactive",
             "If true, inactive collections will be returned in addition to active ones",
             CollectionEndpoints.TEXT_SCHEMA)
+        .query(
+            "compact",
+            "List only the IDs of versions that change nothing, in RepeatedAs",
+            "{\"type\":\"boolean\"}")
         .answers(SharedSchema.COLLECTION_DEFINITION.list());
   }
 
@@ -52,11 +58,16 @@ final class DescribeCollectionsEndpoint implements Endpoint {
     return call.transact(
         true,
         transaction -> {
-          var json = new JsonWriter().beginArray();
-          for (CollectionVersion version : editor.find(transaction, filter)) {
-            CollectionJson.writeWithSchema(json, version);
+          List<CollectionVersion> versions = editor.find(transaction, filter);
+          var json = new JsonWriter();
+          if (call.queryFlag("compact")) {
+            new SchemaOffer(versions, List.of()).writeCompactDefinitions(json);
+          } else {
+            json.beginArray();
+            versions.forEach(version -> CollectionJson.writeWithSchema(json, version));
+            json.endArray();
           }
-          return Response.json(json.endArray());
+          return Response.json(json);
         });
   }
 }

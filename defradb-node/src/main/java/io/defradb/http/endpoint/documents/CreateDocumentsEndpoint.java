@@ -5,6 +5,7 @@ import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.json.JsonDocuments;
 import io.defradb.db.json.JsonFields;
+import io.defradb.document.DocId;
 import io.defradb.document.DocumentJson;
 import io.defradb.document.JsonValueReader;
 import io.defradb.document.JsonWriter;
@@ -16,10 +17,13 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.http.SharedSchema;
+import io.defradb.json.JsonShape;
 import io.defradb.schema.CollectionVersion;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +41,7 @@ record CreateDocumentsEndpoint() implements Endpoint {
   private static final String SKIP_EQUAL = "skipEqual";
   private static final String UPSERT = "upsert";
   private static final String EXCLUSIVE = "exclusive";
+  private static final String RETURN_IDS = "returnIDs";
   private static final int PARSED_TOGETHER_BYTES_MAX = 1 << 20;
 
   @Override
@@ -59,9 +64,15 @@ record CreateDocumentsEndpoint() implements Endpoint {
             EXCLUSIVE,
             "Conflict with concurrent transactions that also give this flag for the collection",
             Operations.FLAG)
+        .query(RETURN_IDS, "Return the DocIDs in the order of the input", Operations.FLAG)
+        .answers(
+            JsonShape.of("created").texts("DocIDs").integer("Created").integer("Existing").schema())
         .jsonBody(
-            "{\"oneOf\":[{\"type\":\"object\"},"
-                + "{\"type\":\"array\",\"items\":{\"type\":\"object\"}}]}");
+            "{\"oneOf\":["
+                + SharedSchema.DOCUMENT.one()
+                + ","
+                + SharedSchema.DOCUMENT.list()
+                + "]}");
   }
 
   @Override
@@ -147,12 +158,17 @@ record CreateDocumentsEndpoint() implements Endpoint {
     private final boolean isRepeatable;
     private final @Nullable JsonDocuments upserted;
     private final @Nullable JsonDocuments compared;
+    private final @Nullable List<String> docIds;
+    private final boolean isSingle;
+    private @Nullable DocId last;
     private long created;
     private long existing;
 
     Creation(HttpCall call, Transaction transaction, CollectionVersion collection) {
       this.writer = transaction.writer(call.principal());
       this.collection = collection;
+      this.docIds = call.queryFlag(RETURN_IDS) ? new ArrayList<>() : null;
+      this.isSingle = !DocumentJson.isArray(call.body());
       this.encryption = encryption(call);
       this.isRepeatable = call.queryFlag(SKIP_EXISTING) || call.queryFlag(SKIP_EQUAL);
       this.compared =
@@ -177,13 +193,19 @@ record CreateDocumentsEndpoint() implements Endpoint {
     }
 
     void create(Map<String, Value> document) {
-      if (upserted != null) {
-        upserted.updateOrUpsert(document, encryption);
-        return;
+      last =
+          upserted == null ? createOrSkip(document) : upserted.updateOrUpsert(document, encryption);
+      if (docIds != null) {
+        docIds.add(last == null ? "" : last.text());
       }
+    }
+
+    /** Returns the DocID; {@code null} if a skipped document is hidden from the caller. */
+    private @Nullable DocId createOrSkip(Map<String, Value> document) {
       try {
-        writer.create(collection, document, encryption);
+        DocId docId = writer.create(collection, document, encryption);
         created++;
+        return docId;
       } catch (DefraException refused) {
         if (!isRepeatable || refused.code() != ErrorCode.DOCUMENT_EXISTS) {
           throw refused;
@@ -192,20 +214,27 @@ record CreateDocumentsEndpoint() implements Endpoint {
           compared.requireStored(document, refused);
         }
         existing++;
+        return refused.context().get("DocID") instanceof DocId docId ? docId : null;
       }
     }
 
+    /** Clients of the Go node expect no body, so only a flag asks for one. */
     Response answer() {
-      return isRepeatable
-          ? Response.json(
-              new JsonWriter()
-                  .beginObject()
-                  .name("Created")
-                  .number(created)
-                  .name("Existing")
-                  .number(existing)
-                  .endObject())
-          : Response.empty();
+      if (!isRepeatable && docIds == null) {
+        return isSingle && last != null
+            ? new Response.Created(collection.name() + "/" + last.text())
+            : Response.empty();
+      }
+      var json = new JsonWriter().beginObject();
+      if (isRepeatable) {
+        json.name("Created").number(created).name("Existing").number(existing);
+      }
+      if (docIds != null) {
+        json.name("DocIDs").beginArray();
+        docIds.forEach(json::string);
+        json.endArray();
+      }
+      return Response.json(json.endObject());
     }
   }
 

@@ -25,7 +25,7 @@ record DeleteMatchingEndpoint(DocumentFinder finder) implements Endpoint {
   public Operation operation() {
     return Operations.onCollection(
             Method.DELETE, "collection_delete_with_filter", "Delete the documents that match")
-        .jsonBody("{\"type\":\"object\",\"properties\":{\"filter\":{}}}")
+        .jsonBody(SHAPE)
         .answers(Operations.CHANGED);
   }
 

@@ -7,6 +7,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.http.SharedSchema;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -16,7 +17,7 @@ import java.util.function.BiFunction;
  * collection named in the path, and write the list of changed documents.
  */
 final class Operations {
-  static final String OBJECT = "{\"type\":\"object\"}";
+  static final String OBJECT = SharedSchema.DOCUMENT.one();
   static final String TEXT = "{\"type\":\"string\"}";
   static final String FLAG = "{\"type\":\"boolean\"}";
   static final String CHANGED =

@@ -34,9 +34,7 @@ record UpdateMatchingEndpoint(DocumentFinder finder) implements Endpoint {
   public Operation operation() {
     return Operations.onCollection(
             Method.PATCH, "collection_update_with_filter", "Update the documents that match")
-        .jsonBody(
-            "{\"type\":\"object\",\"properties\":{\"filter\":{},"
-                + "\"updater\":{\"type\":\"string\"}}}")
+        .jsonBody(SHAPE)
         .answers(Operations.CHANGED);
   }
 

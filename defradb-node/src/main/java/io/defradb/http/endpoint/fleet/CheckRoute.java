@@ -31,14 +31,6 @@ final class CheckRoute {
           .flag("repair")
           .integer("limit");
 
-  private static final String BODY =
-      """
-      {"type":"object","properties":{"members":{"type":"array","items":{"type":"string"}},
-      "labels":{"type":"object","additionalProperties":{"type":"string"}},
-      "collections":{"type":"array","items":{"type":"string"}},"repair":{"type":"boolean"},
-      "limit":{"type":"integer","minimum":0,"maximum":10000,"default":20}}}\
-      """;
-
   private static final String SUMMARY =
       """
       "result":{"type":"string","enum":["equal","unverified","different"]},
@@ -69,7 +61,7 @@ final class CheckRoute {
     return List.of(
         new FleetRoute(
             FleetRoute.post("/fleet/check", "fleet_check", "Compare what the members hold")
-                .jsonBody(BODY)
+                .jsonBody(REQUEST)
                 .answers(RESULT),
             (fleet, call) ->
                 new Response.Async(

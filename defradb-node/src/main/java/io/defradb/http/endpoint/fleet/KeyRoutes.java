@@ -42,7 +42,8 @@ final class KeyRoutes {
 
   private static FleetRoute withKey(String verb, String summary, BiConsumer<Fleet, String> action) {
     return new FleetRoute(
-        FleetRoute.post("/fleet/key/" + verb, "fleet_key_" + verb, summary).jsonBody(KEY),
+        FleetRoute.post("/fleet/key/" + verb, "fleet_key_" + verb, summary)
+            .jsonBody(SHAPE.requiring("key")),
         (fleet, call) -> {
           action.accept(fleet, call.bodyJson(SHAPE).text("key").strip());
           return Response.empty();

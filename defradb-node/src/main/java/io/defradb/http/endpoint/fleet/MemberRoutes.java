@@ -57,16 +57,7 @@ final class MemberRoutes {
     return List.of(
         new FleetRoute(
             FleetRoute.post("/fleet/invite", "fleet_invite", "Create a token for joining the fleet")
-                .jsonBody(
-                    """
-                    {"type":"object","properties":{"name":{"type":"string"},"role":{"type":"string"},
-                    "labels":{"type":"object","additionalProperties":{"type":"string"}},
-                    "uses":{"type":"integer","minimum":1,"default":1},
-                    "lifetimeSeconds":{"type":"integer","minimum":1,"default":86400},
-                    "fromFleet":{"type":"string"},\
-                    """
-                        + StrandingJson.CONFIRMATION
-                        + "}}")
+                .jsonBody(INVITATION)
                 .answers(
                     """
                     {"type":"object","properties":{"token":{"type":"string"},"role":{"type":"string"},
@@ -78,14 +69,7 @@ final class MemberRoutes {
         new FleetRoute(
             FleetRoute.post(
                     "/fleet/change", "fleet_change", "Change the role and labels of a device")
-                .jsonBody(
-                    """
-                    {"type":"object","required":["name"],"properties":{"name":{"type":"string"},
-                    "role":{"type":"string"},"labels":{"type":"object","additionalProperties":{"type":"string"}},
-                    "removeLabels":{"type":"array","items":{"type":"string"}},\
-                    """
-                        + StrandingJson.CONFIRMATION
-                        + "}}")
+                .jsonBody(CHANGE.requiring("name"))
                 .answers(STRANDINGS),
             MemberRoutes::change),
         new FleetRoute(
@@ -93,27 +77,15 @@ final class MemberRoutes {
                     "/fleet/admit",
                     "fleet_admit",
                     "Admit a device that only a revoked hub has certified")
-                .jsonBody(
-                    """
-                    {"type":"object","required":["name"],"properties":{"name":{"type":"string"}}}\
-                    """),
+                .jsonBody(ADMISSION.requiring("name")),
             MemberRoutes::admit),
         new FleetRoute(
             FleetRoute.post("/fleet/join", "fleet_join", "Redeem a new token on a running device")
-                .jsonBody(
-                    """
-                    {"type":"object","required":["token"],"properties":{"token":{"type":"string"}}}\
-                    """),
+                .jsonBody(JOIN.requiring("token")),
             MemberRoutes::join),
         new FleetRoute(
             FleetRoute.post("/fleet/revoke", "fleet_revoke", "Exclude a member permanently")
-                .jsonBody(
-                    """
-                    {"type":"object","required":["name"],"properties":{"name":{"type":"string"},
-                    "keepCommits":{"type":"boolean"},\
-                    """
-                        + StrandingJson.CONFIRMATION
-                        + "}}")
+                .jsonBody(REVOCATION.requiring("name"))
                 .answers(STRANDINGS),
             MemberRoutes::revoke));
   }

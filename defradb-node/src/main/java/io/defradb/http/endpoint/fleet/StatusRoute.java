@@ -72,11 +72,7 @@ final class StatusRoute {
                     "/fleet/acknowledge",
                     "fleet_acknowledge",
                     "Hide entries of a member's account and its warnings until they grow")
-                .jsonBody(
-                    """
-                    {"type":"object","required":["name","entries"],"properties":{
-                    "name":{"type":"string"},"entries":{"type":"array","items":{"type":"string"}}}}\
-                    """),
+                .jsonBody(ACKNOWLEDGEMENT.requiring("name", "entries")),
             StatusRoute::acknowledge));
   }
 

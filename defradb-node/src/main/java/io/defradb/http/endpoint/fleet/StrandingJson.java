@@ -9,10 +9,6 @@ import java.util.List;
 
 /** Reads the confirmation of a request, and writes the strandings of its response. */
 final class StrandingJson {
-  /** The properties of a request that confirm it, in JSON Schema. */
-  static final String CONFIRMATION =
-      "\"confirm\":{\"type\":\"boolean\"},\"strict\":{\"type\":\"boolean\"}";
-
   /** The property of a response, in JSON Schema. */
   static final String STRANDINGS =
       """

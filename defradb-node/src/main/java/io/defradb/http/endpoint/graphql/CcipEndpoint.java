@@ -25,9 +25,6 @@ record CcipEndpoint(GraphqlService service, Method method) implements Endpoint {
       JsonShape.of("http.CCIPRequest").text("sender").text("data");
 
   private static final String TEXT = "{\"type\":\"string\"}";
-  private static final String REQUEST =
-      "{\"type\":\"object\",\"properties\":{\"sender\":{\"type\":\"string\"},"
-          + "\"data\":{\"type\":\"string\"}}}";
   private static final String ANSWER =
       "{\"type\":\"object\",\"properties\":{\"data\":{\"type\":\"string\"}}}";
 
@@ -46,7 +43,7 @@ record CcipEndpoint(GraphqlService service, Method method) implements Endpoint {
     }
     return Operation.open(
             method, "/ccip", "ccip_post", "ccip", "Run a GraphQL request for a CCIP gateway")
-        .jsonBody(REQUEST)
+        .jsonBody(SHAPE)
         .answers(ANSWER);
   }
 

@@ -7,6 +7,7 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.json.JsonType;
 import java.util.List;
 import java.util.Map;
 
@@ -17,12 +18,8 @@ import java.util.Map;
  */
 record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoint {
   private static final String TEXT = "{\"type\":\"string\"}";
-  private static final String REQUEST =
-      "{\"type\":\"object\",\"properties\":{\"query\":{\"type\":\"string\"},"
-          + "\"operationName\":{\"type\":\"string\"},\"variables\":{\"type\":\"object\"},"
-          + "\"extensions\":{\"type\":\"object\"}}}";
   private static final String ANSWER =
-      "{\"type\":\"object\",\"properties\":{\"data\":{\"type\":\"object\",\"nullable\":true},"
+      "{\"type\":\"object\",\"properties\":{\"data\":{\"type\":\"object\",\"additionalProperties\":true,\"nullable\":true},"
           + "\"errors\":{\"type\":\"array\",\"items\":{\"type\":\"object\",\"properties\":"
           + "{\"message\":{\"type\":\"string\"}}}}}}";
 
@@ -47,7 +44,8 @@ record GraphqlEndpoint(GraphqlService service, Method method) implements Endpoin
               .query("variables", "The variables as a JSON object", TEXT)
               .query("extensions", "A JSON object whose field after resumes a subscription", TEXT);
     } else {
-      operation = operation.jsonBody(REQUEST);
+      operation =
+          operation.jsonBody(GraphqlRequestParser.SHAPE.with("extensions", JsonType.Simple.OBJECT));
     }
     return operation.answers(ANSWER);
   }

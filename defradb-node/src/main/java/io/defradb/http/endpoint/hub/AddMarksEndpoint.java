@@ -24,12 +24,6 @@ record AddMarksEndpoint(FeedMarks marks) implements Endpoint {
       JsonShape.of("http.marksRequest")
           .text("feedId")
           .named("marks", JsonShape.of("http.mark").integer("seq").integer("otherSeq"));
-  private static final String BODY_SCHEMA =
-      """
-      {"type":"object","properties":{"feedId":{"type":"string"},"marks":{"type":"object",
-      "additionalProperties":{"type":"object","required":["seq","otherSeq"],"properties":{
-      "seq":{"type":"integer"},"otherSeq":{"type":"integer"}}}}}}\
-      """;
 
   @Override
   public Operation operation() {
@@ -41,7 +35,7 @@ record AddMarksEndpoint(FeedMarks marks) implements Endpoint {
             "changes",
             "Record up to where another feed has the commits of this one")
         .pathParameter("otherFeedId", "the feed of another node", "{\"type\":\"string\"}")
-        .jsonBody(BODY_SCHEMA)
+        .jsonBody(SHAPE)
         .codedErrors();
   }
 

@@ -23,11 +23,6 @@ record LocateCommitsEndpoint(FeedMarks marks) implements Endpoint {
   private static final int COMMITS_MAX = 10_000;
   private static final JsonShape SHAPE =
       JsonShape.of("http.locateRequest").texts("cids").texts("docIDs");
-  private static final String BODY_SCHEMA =
-      """
-      {"type":"object","properties":{"cids":{"type":"array","maxItems":10000,
-      "items":{"type":"string"}},"docIDs":{"type":"array","items":{"type":"string"}}}}\
-      """;
   private static final String ANSWER_SCHEMA =
       """
       {"type":"object","properties":{"feedId":{"type":"string"},
@@ -43,7 +38,7 @@ record LocateCommitsEndpoint(FeedMarks marks) implements Endpoint {
             "changes_locate",
             "changes",
             "Return the sequence numbers of commits, 0 for unknown ones")
-        .jsonBody(BODY_SCHEMA)
+        .jsonBody(SHAPE)
         .answers(ANSWER_SCHEMA)
         .codedErrors();
   }

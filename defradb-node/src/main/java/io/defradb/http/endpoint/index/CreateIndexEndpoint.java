@@ -47,7 +47,7 @@ final class CreateIndexEndpoint implements Endpoint {
             IndexEndpoints.TAG,
             "Create a secondary index")
         .pathParameter("name", "Collection name", IndexEndpoints.TEXT_SCHEMA)
-        .jsonBody(SharedSchema.INDEX_CREATE_REQUEST.one())
+        .jsonBody(SHAPE)
         .answers(SharedSchema.INDEX.one());
   }
 

@@ -31,14 +31,6 @@ final class MovePositionEndpoint implements Endpoint {
           .integer("partition")
           .integer("offset")
           .text("digest");
-  private static final String BODY_SCHEMA =
-      """
-      {"type":"object","required":["move","sink","topic","partition","offset"],"properties":{
-      "move":{"enum":["start","copy","takeover","settle"]},"feedId":{"type":"string"},
-      "sink":{"type":"string"},"clusterId":{"type":"string"},"topic":{"type":"string"},
-      "topicId":{"type":"string"},"partition":{"type":"integer"},"offset":{"type":"integer"},
-      "digest":{"type":"string"}}}\
-      """;
 
   private final Ingest ingest;
 
@@ -55,7 +47,7 @@ final class MovePositionEndpoint implements Endpoint {
             "ingest_position_put",
             "ingest",
             "Move the stored position of a partition between hubs")
-        .jsonBody(BODY_SCHEMA)
+        .jsonBody(SHAPE.requiring("move", "sink", "topic", "partition", "offset"))
         .codedErrors();
   }
 

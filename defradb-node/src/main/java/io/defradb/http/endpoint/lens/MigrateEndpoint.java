@@ -48,7 +48,7 @@ final class MigrateEndpoint implements Endpoint {
             "lens_registry_migrate_" + way,
             "Migrate documents " + way)
         .pathParameter("version", "Schema version ID", "{\"type\":\"string\"}")
-        .jsonBody(LensEndpoints.OBJECT)
+        .jsonBody(SHAPE)
         .answers("{\"type\":\"array\",\"items\":{\"type\":\"object\"}}");
   }
 

@@ -31,7 +31,7 @@ final class RegisterLensEndpoint implements Endpoint {
   public Operation operation() {
     return LensEndpoints.operation(
             "/lens/registry", "lens_registry_set_migration", "Set a migration in the registry")
-        .jsonBody(LensEndpoints.OBJECT);
+        .jsonBody(SHAPE);
   }
 
   @Override

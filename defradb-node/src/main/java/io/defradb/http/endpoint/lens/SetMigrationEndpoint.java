@@ -36,7 +36,7 @@ final class SetMigrationEndpoint implements Endpoint {
   public Operation operation() {
     return LensEndpoints.operation(
             "/lens", "lens_set_migration", "Set the migration between two versions")
-        .jsonBody(LensEndpoints.OBJECT);
+        .jsonBody(SHAPE);
   }
 
   @Override

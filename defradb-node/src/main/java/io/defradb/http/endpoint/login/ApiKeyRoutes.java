@@ -65,16 +65,7 @@ record ApiKeyRoutes(Logins logins, InstantSource clock, SecureRandom random) {
                     "/api-keys",
                     "api_key_create",
                     "Create an API key, which only this response shows")
-                .jsonBody(
-                    object(
-                        "name",
-                        TEXT,
-                        "roles",
-                        TEXTS,
-                        "expiresIn",
-                        TEXT,
-                        "inherit",
-                        "{\"type\":\"boolean\"}"))
+                .jsonBody(SHAPE)
                 .answers(key),
             logins,
             (call, store, transaction) -> create(call, new Holdings(store, transaction))),

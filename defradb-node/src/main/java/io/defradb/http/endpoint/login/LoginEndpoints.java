@@ -25,6 +25,8 @@ import java.util.Objects;
 
 /** Lists the HTTP endpoints for API keys, roles, the list of administrators and the owner. */
 public final class LoginEndpoints {
+  private static final JsonShape OWNER = JsonShape.of("owner").text("owner");
+
   private LoginEndpoints() {}
 
   public static List<Endpoint> all(Logins logins, InstantSource clock, SecureRandom random) {
@@ -44,7 +46,7 @@ public final class LoginEndpoints {
         new LoginRoute(
             operation(
                     Method.PUT, "/acp/node/owner", "nac_owner_set", "Replace the owner of the node")
-                .jsonBody(object("owner", LoginRoute.TEXT))
+                .jsonBody(OWNER)
                 .answers(object("owner", LoginRoute.TEXT, "formerOwner", LoginRoute.TEXT)),
             logins,
             (call, store, transaction) -> replaceOwner(call, new Holdings(store, transaction))));
@@ -52,7 +54,7 @@ public final class LoginEndpoints {
   }
 
   private static JsonWriter replaceOwner(HttpCall call, Holdings holdings) {
-    String owner = call.bodyJson(JsonShape.of("owner").text("owner")).text("owner");
+    String owner = call.bodyJson(OWNER).text("owner");
     if (!owner.matches("did:key:z[1-9A-HJ-NP-Za-km-z]{46,100}")) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT,

@@ -53,7 +53,7 @@ record RoleRoutes(Logins logins) {
             TEXTS,
             "warning",
             TEXT);
-    String grant = object("principal", TEXT);
+
     String changed = object("changed", FLAG, "warning", TEXT);
     return List.of(
         new LoginRoute(
@@ -67,7 +67,7 @@ record RoleRoutes(Logins logins) {
             (call, store, transaction) -> list(store)),
         new LoginRoute(
             named(Method.PUT, "", "role_set", "Create or replace a role")
-                .jsonBody(object("read", TEXTS, "write", TEXTS))
+                .jsonBody(RIGHTS)
                 .answers(role),
             logins,
             (call, store, transaction) -> set(call, store)),
@@ -81,13 +81,13 @@ record RoleRoutes(Logins logins) {
             }),
         new LoginRoute(
             named(Method.POST, "/principals", "role_grant", "Grant a role to a principal")
-                .jsonBody(grant)
+                .jsonBody(GRANT)
                 .answers(changed),
             logins,
             (call, store, transaction) -> changed(store.grant(name(call), principal(call)))),
         new LoginRoute(
             named(Method.DELETE, "/principals", "role_revoke", "Revoke a role from a principal")
-                .jsonBody(grant)
+                .jsonBody(GRANT)
                 .answers(changed),
             logins,
             (call, store, transaction) ->

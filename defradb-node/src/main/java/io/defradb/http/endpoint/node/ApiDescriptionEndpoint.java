@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -20,6 +21,20 @@ import java.util.TreeMap;
 record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
   private static final String ERROR =
       "{\"type\":\"object\",\"properties\":{\"error\":{\"type\":\"string\"}}}";
+  private static final String LOGIN =
+      """
+      {"login":{"type":"http","scheme":"bearer","description":"An API key or a token"}}""";
+  private static final String TEXT_OR_BYTES =
+      """
+      {"text/plain":{"schema":{"type":"string"}},"application/octet-stream":{"schema":{"type":"string","format":"binary"}}}""";
+  private static final String TRANSACTION =
+      """
+      {"name":"x-defradb-tx","in":"header","description":"The ID of an open transaction","schema":{"type":"string"}}""";
+
+  /** The operations with these tags can run in a transaction of the caller. */
+  private static final Set<String> TRANSACTIONAL =
+      Set.of("collection", "graphql", "index", "lens", "schema", "view");
+
   private static final String CODED_ERROR =
       "{\"type\":\"object\",\"properties\":{\"error\":{\"type\":\"string\"},"
           + "\"code\":{\"type\":\"string\"}}}";
@@ -45,7 +60,9 @@ record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
     for (SharedSchema shared : SharedSchema.values()) {
       raw(json.name(shared.key()), shared.text());
     }
-    json.endObject().endObject().endObject();
+    raw(json.endObject().name("securitySchemes"), LOGIN);
+    raw(json.endObject().name("security"), "[{},{\"login\":[]}]");
+    json.endObject();
     return Response.json(json);
   }
 
@@ -79,15 +96,23 @@ record ApiDescriptionEndpoint(List<Operation> described) implements Endpoint {
     if (permission != null) {
       json.name("x-permission").string(permission.word());
     }
-    if (!operation.parameters().isEmpty()) {
+    boolean isTransactional = TRANSACTIONAL.contains(operation.tag());
+    if (isTransactional || !operation.parameters().isEmpty()) {
       json.name("parameters").beginArray();
       operation.parameters().forEach(parameter -> write(json, parameter));
+      if (isTransactional) {
+        raw(json, TRANSACTION);
+      }
       json.endArray();
     }
     Operation.Body body = operation.body();
     if (body != null) {
       json.name("requestBody").beginObject().name("required").bool(body.isRequired());
-      writeContent(json, body.contentType(), body.schema());
+      if (body.contentType().equals(Operation.TEXT)) { // some generators know no text bodies
+        raw(json.name("content"), TEXT_OR_BYTES);
+      } else {
+        writeContent(json, body.contentType(), body.schema());
+      }
       json.endObject();
     }
     writeResponses(json, operation);

@@ -4,6 +4,9 @@ import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.http.endpoint.store.StoreControl;
+import io.defradb.multiformats.Bytes;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -38,6 +41,22 @@ public interface NodeControl {
   /** Returns the subscriber to an MQTT broker; empty if the node can have no broker. */
   default Optional<MqttIntake> mqtt() {
     return Optional.empty();
+  }
+
+  /** Returns some rejected MQTT messages of each member of a hub's fleet, by its name. */
+  default Map<String, List<MqttIntake.Rejection>> mqttSamples() {
+    return Map.of();
+  }
+
+  /**
+   * Returns what rules would make of an MQTT message, and stores nothing.
+   *
+   * @param yaml a file of rules or a fleet's file; empty = this node's rules
+   * @param labels fill the placeholders of a fleet's file
+   */
+  default List<MqttIntake.Preview> tryMqtt(
+      String yaml, Map<String, String> labels, String topic, Bytes payload) {
+    return List.of();
   }
 
   /** Returns the maintenance of the node's store. */

@@ -35,11 +35,7 @@ final class AccountRoutes {
                     "peer_acknowledge",
                     "Hide entries of the account and warnings until they grow")
                 .codedErrors()
-                .jsonBody(
-                    """
-                    {"type":"object","required":["entries"],"properties":{
-                    "entries":{"type":"array","items":{"type":"string"}}}}\
-                    """),
+                .jsonBody(ACKNOWLEDGEMENT.requiring("entries")),
             AccountRoutes::acknowledge));
   }
 

@@ -34,16 +34,6 @@ final class DigestRoutes {
       "CollectionID":{"type":"string"},"Documents":{"type":"integer",
       "description":"With deleted ones"},"Digest":{"type":"string"}}}}\
       """;
-  private static final String BODY =
-      "{\"type\":\"object\",\"properties\":{\"Info\":"
-          + PeerJson.INFO
-          + ",\"Collections\":"
-          + P2pEndpoints.NAMES
-          + ",\"Limit\":{\"type\":\"integer\",\"minimum\":1,\"maximum\":"
-          + DOCUMENTS_MAX
-          + ",\"default\":"
-          + DOCUMENTS
-          + "}}}";
   private static final String DIFFERENCES =
       "{\"type\":\"array\",\"items\":{\"type\":\"object\",\"properties\":{\"Collection\":"
           + TEXT
@@ -76,7 +66,7 @@ final class DigestRoutes {
                     "/p2p/compare",
                     "peer_compare",
                     "List the documents that differ from those of a peer")
-                .jsonBody(BODY)
+                .jsonBody(COMPARISON)
                 .answers(DIFFERENCES),
             DigestRoutes::compare));
   }

@@ -21,17 +21,6 @@ import java.util.List;
  */
 final class FetchRoute {
   private static final int DOCUMENTS_MAX = 10_000;
-  private static final String BODY =
-      "{\"type\":\"object\",\"properties\":{\"Info\":"
-          + PeerJson.INFO
-          + ",\"Collection\":{\"type\":\"string\"},\"Documents\":{\"type\":\"array\",\"maxItems\":"
-          + DOCUMENTS_MAX
-          + ",\"items\":{\"type\":\"object\",\"properties\":{\"DocID\":{\"type\":\"string\","
-          + "\"description\":\"Empty for the collection's own commits\"},\"Heads\":"
-          + P2pEndpoints.NAMES
-          + ",\"Below\":"
-          + P2pEndpoints.NAMES
-          + "}}}}}";
   private static final String RESULT =
       """
       {"type":"array","items":{"type":"object","properties":{"DocID":{"type":"string"},
@@ -56,7 +45,7 @@ final class FetchRoute {
                     "/p2p/documents/fetch",
                     "peer_fetch_documents",
                     "Fetch documents with their history from one peer")
-                .jsonBody(BODY)
+                .jsonBody(SHAPE)
                 .answers(RESULT),
             FetchRoute::fetch));
   }

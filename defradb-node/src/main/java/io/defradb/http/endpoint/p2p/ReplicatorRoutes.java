@@ -24,26 +24,12 @@ import java.util.Map;
  */
 final class ReplicatorRoutes {
   private static final String PATH = "/p2p/replicators";
-  private static final String TARGET =
-      "{\"type\":\"object\",\"properties\":{\"Info\":"
-          + PeerJson.INFO
-          + ",\"Collections\":"
-          + P2pEndpoints.NAMES
-          + ",\"DocIDs\":"
-          + P2pEndpoints.NAMES;
   private static final JsonShape SHAPE =
       PeerJson.withPeer(JsonShape.of("http.ReplicatorParams"))
           .texts("Collections")
           .texts("DocIDs")
           .flag("Trusted")
           .with("Filter", new MapOf(Simple.OBJECT));
-  private static final String TRUSTED =
-      ",\"Trusted\":{\"type\":\"boolean\",\"description\":\"Push protected documents that the peer"
-          + " may not read, too\"}";
-  private static final String FILTER =
-      ",\"Filter\":{\"type\":\"object\",\"description\":\"Push only documents that match: GraphQL"
-          + " filters by collection\"}";
-  private static final String END = "}}";
   private static final String LIST =
       "{\"type\":\"array\",\"items\":{\"type\":\"object\",\"properties\":{\"Info\":"
           + PeerJson.INFO
@@ -63,7 +49,7 @@ final class ReplicatorRoutes {
             ReplicatorRoutes::list),
         new P2pRoute(
             P2pEndpoints.api(Method.POST, PATH, "peer_replicator_set", "Add or extend a replicator")
-                .jsonBody(TARGET + TRUSTED + FILTER + END),
+                .jsonBody(SHAPE),
             (replication, call) ->
                 new Response.Async(
                     replication
@@ -71,7 +57,7 @@ final class ReplicatorRoutes {
                         .thenApply(done -> Response.empty()))),
         new P2pRoute(
             P2pEndpoints.api(Method.DELETE, PATH, "peer_replicator_delete", "Remove a replicator")
-                .jsonBody(TARGET + END),
+                .jsonBody(SHAPE),
             (replication, call) ->
                 new Response.Async(
                     replication

@@ -9,6 +9,7 @@ import io.defradb.http.Method;
 import io.defradb.http.Response;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
+import io.defradb.json.JsonType;
 import io.defradb.replication.Replication;
 import java.time.Duration;
 import java.util.List;
@@ -22,11 +23,6 @@ import java.util.concurrent.TimeoutException;
  * given documents from any peer that has them. Errors after parsing get status 500.
  */
 final class SyncRoute {
-  private static final String BODY =
-      "{\"type\":\"object\",\"properties\":{\"collectionName\":{\"type\":\"string\"},\"docIDs\":"
-          + P2pEndpoints.NAMES
-          + ",\"filter\":{\"oneOf\":[{\"type\":\"object\"},{\"type\":\"string\"}]}"
-          + ",\"timeout\":{\"type\":\"string\"}}}";
 
   private static final JsonShape SHAPE =
       JsonShape.of(
@@ -35,7 +31,8 @@ final class SyncRoute {
                   + " Timeout string \"json:\\\"timeout\\\"\" }")
           .text("collectionName")
           .texts("docIDs")
-          .text("timeout");
+          .text("timeout")
+          .with("filter", JsonType.Simple.RAW);
 
   private static final Duration FILTER_TIMEOUT = Duration.ofMinutes(10);
 
@@ -49,7 +46,7 @@ final class SyncRoute {
                     "/p2p/documents/sync",
                     "peer_sync_documents",
                     "Fetch documents from peers")
-                .jsonBody(BODY),
+                .jsonBody(SHAPE),
             SyncRoute::sync));
   }
 

@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.schema;
 
 import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.ddl.CollectionEditor;
+import io.defradb.ddl.SchemaFile;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.Endpoint;
 import io.defradb.http.HttpCall;
@@ -11,12 +12,15 @@ import io.defradb.http.Response;
 import io.defradb.http.SharedSchema;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.v019.schema.CollectionJson;
+import java.util.List;
+import java.util.Map;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/schema}, which creates collections from type definitions in
  * GraphQL SDL.
  */
 final class AddSchemaEndpoint implements Endpoint {
+
   private final CollectionEditor editor;
 
   AddSchemaEndpoint(CollectionEditor editor) {
@@ -34,7 +38,7 @@ final class AddSchemaEndpoint implements Endpoint {
             "Add a new schema definition")
         .query(
             "extend",
-            "Give existing types the fields and indexes that they lack",
+            "Give existing types what they lack. NotApplied lists their other differences",
             "{\"type\":\"boolean\"}")
         .textBody(SchemaEndpoints.TEXT_SCHEMA)
         .answers(SharedSchema.COLLECTION.list());
@@ -46,13 +50,14 @@ final class AddSchemaEndpoint implements Endpoint {
     return call.transact(
         false,
         transaction -> {
+          boolean extend = call.queryFlag("extend");
+          List<CollectionVersion> changed =
+              extend ? editor.addOrExtend(transaction, sdl) : editor.add(transaction, sdl);
+          Map<String, List<String>> left =
+              extend ? new SchemaFile(transaction, sdl).remaining() : Map.of();
           var json = new JsonWriter().beginArray();
-          for (CollectionVersion version :
-              call.queryFlag("extend")
-                  ? editor.addOrExtend(transaction, sdl)
-                  : editor.add(transaction, sdl)) {
-            CollectionJson.write(json, version);
-          }
+          changed.forEach(
+              it -> CollectionJson.write(json, it, left.getOrDefault(it.name(), List.of())));
           return Response.json(json.endArray());
         });
   }

@@ -8,7 +8,6 @@ import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
-import io.defradb.http.SharedSchema;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
 import io.defradb.lens.LensConfig;
@@ -43,7 +42,7 @@ final class PatchSchemaEndpoint implements Endpoint {
             "patch_schema",
             SchemaEndpoints.TAG,
             "Update a schema definition")
-        .jsonBody(SharedSchema.PATCH_SCHEMA_REQUEST.one());
+        .jsonBody(SHAPE);
   }
 
   @Override

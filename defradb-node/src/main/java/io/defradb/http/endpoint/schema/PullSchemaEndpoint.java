@@ -15,8 +15,8 @@ import io.defradb.http.SharedSchema;
 import io.defradb.http.endpoint.p2p.PeerJson;
 import io.defradb.json.JsonMembers;
 import io.defradb.json.JsonShape;
+import io.defradb.json.JsonType;
 import io.defradb.json.JsonType.ListOf;
-import io.defradb.json.JsonType.Simple;
 import io.defradb.replication.Replication;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,9 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
     implements Endpoint {
   private static final JsonShape BODY =
       PeerJson.withPeer(JsonShape.of("http.pullSchemaRequest"))
-          .with("Definitions", new ListOf(Simple.OBJECT))
+          .with(
+              "Definitions",
+              new ListOf(new JsonType.Described(SharedSchema.COLLECTION_DEFINITION.one())))
           .texts("Collections")
           .flag("MoveDocuments");
 
@@ -46,12 +48,7 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
             "pull_schema",
             SchemaEndpoints.TAG,
             "Take types from another node, with their versions and IDs")
-        .jsonBody(
-            """
-            {"type":"object","properties":{"Info":%s,"Definitions":%s,
-             "Collections":{"type":"array","items":{"type":"string"}},
-             "MoveDocuments":{"type":"boolean"}}}"""
-                .formatted(PeerJson.INFO, SharedSchema.COLLECTION_DEFINITION.list()))
+        .jsonBody(BODY)
         .answers(
             """
             {"type":"object","properties":{"Omitted":{"type":"array","items":{"type":"string"}},

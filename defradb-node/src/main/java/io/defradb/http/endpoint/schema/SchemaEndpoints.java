@@ -26,6 +26,8 @@ public final class SchemaEndpoints {
       @Nullable Replication replication) {
     return List.of(
         new AddSchemaEndpoint(editor),
+        new ApplySchemaEndpoint(database),
+        new PrintSchemaEndpoint(),
         new PatchSchemaEndpoint(editor, lenses),
         new DescribeSchemaEndpoint(editor),
         new AddVersionsEndpoint(editor),

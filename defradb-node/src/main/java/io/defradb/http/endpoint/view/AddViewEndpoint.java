@@ -43,7 +43,7 @@ final class AddViewEndpoint implements Endpoint {
   public Operation operation() {
     return Operation.guarded(
             Permission.SCHEMA_CHANGE, Method.POST, "/view", "view", ViewEndpoints.TAG, "Add a view")
-        .jsonBody("{\"type\":\"object\"}")
+        .jsonBody(SHAPE)
         .answers("{\"type\":\"array\",\"items\":{\"type\":\"object\"}}");
   }
 

@@ -193,7 +193,9 @@ final class OneShotTransport {
     var head = new StringBuilder(256);
     head.append(request.method()).append(' ').append(node.path()).append(request.path());
     head.append(" HTTP/1.1\r\nHost: ").append(node.authority());
-    head.append("\r\nConnection: close\r\n");
+    head.append(
+        "\r\nUser-Agent: defradb\r\nConnection: close\r\n"); // firewalls block requests without an
+    // agent
     request.headers().forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
     byte[] body = request.body();
     if (body != null) {

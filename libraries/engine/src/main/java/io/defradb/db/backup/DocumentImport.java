@@ -65,7 +65,7 @@ final class DocumentImport {
       @Nullable ChangedDocuments changed) {
     this.transaction = transaction;
     this.principal = principal;
-    this.writer = transaction.writer(principal);
+    this.writer = transaction.writer(principal).forCopies();
     this.imported = imported;
     this.changed = changed;
   }

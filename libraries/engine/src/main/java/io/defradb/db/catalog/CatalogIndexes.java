@@ -30,12 +30,13 @@ record CatalogIndexes(
    * same way.
    */
   CollectionVersion withBuiltIndexes(CollectionVersion given, AddedDecimals decimals) {
+    if (!given.isActive()) {
+      return given;
+    }
     List<IndexDescription> outdated = decimals.outdatedIndexes(given.collectionId());
     CollectionVersion before = pending.state().versions().get(given.versionId());
     Integer shortId = pending.state().shortIds().get(given.collectionId());
-    if (!given.isActive()
-        || shortId == null
-        || (before != null && before.isActive() && outdated.isEmpty())) {
+    if (shortId == null || (before != null && before.isActive() && outdated.isEmpty())) {
       return given;
     }
     List<IndexDescription> present =
@@ -44,7 +45,8 @@ record CatalogIndexes(
             .flatMap(version -> version.indexes().stream())
             .toList();
     CollectionVersion version =
-        FieldNumbers.assign(decimals.declaredIn(given), pending.state().versions().values());
+        new FieldNumbers(pending.state().versionsOf(given.collectionId()))
+            .assign(decimals.declaredIn(given));
     List<IndexDescription> built = new ArrayList<>();
     for (IndexDescription wanted : version.indexes()) {
       IndexDescription index = wanted;

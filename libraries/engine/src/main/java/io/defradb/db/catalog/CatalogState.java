@@ -59,8 +59,9 @@ public record CatalogState(
     Map<Integer, String> collections = new HashMap<>();
     shortIds.forEach((id, number) -> collections.put(number, id));
     Map<String, CollectionVersion> targets = activeByName(stored.values());
-    Map<String, CollectionVersion> versions = new HashMap<>(stored);
-    versions.replaceAll((id, version) -> RelationCompletion.complete(version, targets));
+    Map<String, CollectionVersion> versions = new LinkedHashMap<>(stored);
+    var completion = new RelationCompletion(targets);
+    versions.replaceAll((id, version) -> completion.complete(version));
     Map<String, CollectionVersion> active = activeByName(versions.values());
     Map<String, CollectionVersion> activeById = new HashMap<>();
     active.values().forEach(version -> activeById.put(version.collectionId(), version));

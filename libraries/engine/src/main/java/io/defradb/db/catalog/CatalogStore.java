@@ -5,6 +5,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.json.CollectionVersionCodec;
+import io.defradb.schema.json.RepeatedVersionDecoder;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.Snapshot;
@@ -46,6 +47,7 @@ public final class CatalogStore {
     Map<String, Integer> numbers = new HashMap<>();
     Map<String, Integer> shortIds = new HashMap<>();
     Map<String, Long> removedUpTo = new HashMap<>();
+    var decoder = new RepeatedVersionDecoder();
     int lastShortId = 0;
     long generation = 1;
     try (Cursor cursor = snapshot.cursor(ColumnFamilies.SYSTEM, KeyRange.ALL, false)) {
@@ -58,7 +60,7 @@ public final class CatalogStore {
             numbers.put(id, value.getInt());
             byte[] description = new byte[value.remaining()];
             value.get(description);
-            versions.put(id, CODEC.decode(description));
+            versions.put(id, decoder.decode(description));
           }
           case 'c' -> {
             int shortId = value.getInt();

@@ -3,7 +3,6 @@ package io.defradb.db.catalog;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,25 +14,22 @@ import java.util.Map;
  * versions patched from the same one use different numbers for their own fields.
  */
 final class FieldNumbers {
-  private FieldNumbers() {}
+  private final Map<String, Integer> numbers = new HashMap<>();
+  private int next;
 
-  /**
-   * Returns the version with field numbers.
-   *
-   * @param known all existing versions, possibly including an older state of this one
-   */
-  static CollectionVersion assign(CollectionVersion version, Collection<CollectionVersion> known) {
-    Map<String, Integer> numbers = new HashMap<>();
-    int next = 0;
+  /** Starts from the stored versions of one collection. */
+  FieldNumbers(List<CollectionVersion> known) {
     for (CollectionVersion other : known) {
-      if (other.collectionId().equals(version.collectionId())) {
-        for (int place = 0; place < other.fields().size(); place++) {
-          int number = other.fieldNumber(place);
-          numbers.put(other.fields().get(place).name(), number);
-          next = Math.max(next, number + 1);
-        }
+      for (int place = 0; place < other.fields().size(); place++) {
+        int number = other.fieldNumber(place);
+        numbers.put(other.fields().get(place).name(), number);
+        next = Math.max(next, number + 1);
       }
     }
+  }
+
+  /** Returns a version of the collection with field numbers, and reserves those of new names. */
+  CollectionVersion assign(CollectionVersion version) {
     List<Integer> given = new ArrayList<>(version.fields().size());
     boolean isPlaced = true;
     for (CollectionField field : version.fields()) {

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -61,12 +62,17 @@ final class PendingCatalog {
 
   /** Adds or replaces versions, and numbers new versions, fields and collections. */
   void store(List<CollectionVersion> versions) {
-    Map<String, CollectionVersion> all = new HashMap<>(state.versions());
+    Map<String, CollectionVersion> all =
+        new LinkedHashMap<>(state.versions()); // stays nearly sorted
+    Map<String, FieldNumbers> fieldNumbers = new HashMap<>();
     Map<String, Integer> numbers = new HashMap<>(state.versionNumbers());
     Map<String, Integer> shortIds = new HashMap<>(state.shortIds());
     int lastShortId = state.lastShortId();
     for (CollectionVersion given : versions) {
-      CollectionVersion version = FieldNumbers.assign(given, all.values());
+      CollectionVersion version =
+          fieldNumbers
+              .computeIfAbsent(given.collectionId(), id -> new FieldNumbers(state.versionsOf(id)))
+              .assign(given);
       all.put(version.versionId(), version);
       int number = numbers.computeIfAbsent(version.versionId(), id -> numbers.size() + 1);
       overlay.put(

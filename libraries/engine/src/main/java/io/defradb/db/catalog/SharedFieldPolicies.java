@@ -26,7 +26,12 @@ final class SharedFieldPolicies {
         .allMatch(version -> version.fieldPolicies().isEmpty())) {
       return given;
     }
-    Map<String, CollectionVersion> others = new LinkedHashMap<>(before.versions());
+    Map<String, CollectionVersion> others = new LinkedHashMap<>();
+    given.stream()
+        .map(CollectionVersion::collectionId)
+        .distinct()
+        .flatMap(id -> before.versionsOf(id).stream())
+        .forEach(version -> others.put(version.versionId(), version));
     renewed.forEach(version -> others.put(version.versionId(), version));
     given.forEach(version -> others.remove(version.versionId()));
     List<CollectionVersion> changed = new ArrayList<>();

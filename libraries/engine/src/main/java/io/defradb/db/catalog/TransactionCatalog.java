@@ -132,6 +132,11 @@ public final class TransactionCatalog implements Catalog, VersionNumbers {
   }
 
   @Override
+  public List<CollectionVersion> versionsOf(String collectionId) {
+    return state().versionsOf(collectionId);
+  }
+
+  @Override
   public int shortId(String collectionId) {
     return pending.shortId(collectionId);
   }
@@ -214,7 +219,7 @@ public final class TransactionCatalog implements Catalog, VersionNumbers {
       DocumentIdentity first, List<CollectionVersion> versions) {
     DocumentIdentity all = first;
     for (CollectionVersion version : versions) {
-      all = all.and(version.identity(), version.name());
+      all = all.equals(version.identity()) ? all : all.and(version.identity(), version.name());
     }
     return all;
   }

@@ -38,7 +38,7 @@ final class ClientWriteApplier {
     this.principal = principal;
     this.documents = transaction.documents(principal);
     this.finder = new DocumentFinder(documents, transaction.local());
-    this.writer = transaction.writer(principal);
+    this.writer = transaction.writer(principal).forOfflineWrites();
   }
 
   Applied apply(Write write) {

@@ -169,15 +169,15 @@ public record JsonDocuments(
    * Gives these values to the document that their {@code _docID} names, or upserts values without a
    * DocID. Counters are totals.
    */
-  public void updateOrUpsert(Map<String, Value> document, EncryptionChoice encryption) {
+  public DocId updateOrUpsert(Map<String, Value> document, EncryptionChoice encryption) {
     Map<String, Value> wanted = new LinkedHashMap<>(document);
     if (!(wanted.remove(JsonFields.DOC_ID) instanceof Value.Text docId)) {
-      upsert(document, encryption);
-      return;
+      return upsert(document, encryption);
     }
     StoredDocument stored = stored(DocIds.parse(docId.value()));
     requireActive(stored);
     transaction.writer(principal).update(collection, stored.docId(), differences(stored, wanted));
+    return stored.docId();
   }
 
   /** Returns the changes that give a document the wanted values. */

@@ -31,7 +31,7 @@ public record JsonFields(CollectionVersion collection) implements FieldKinds {
       throw new DefraException(
           ErrorCode.INVALID_VALUE, "cannot set relation from secondary side", "Name", fieldName);
     }
-    return FieldKind.ID;
+    return FieldKind.JSON; // a DocID or a key, which the writer tells apart
   }
 
   /**

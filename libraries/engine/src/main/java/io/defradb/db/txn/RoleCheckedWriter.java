@@ -113,4 +113,16 @@ record RoleCheckedWriter(DocumentWriter writer, CollectionRights rights) impleme
       caller.noteDenial(collection, docId);
     }
   }
+
+  @Override
+  public DocumentWriter forCopies() {
+    writer.forCopies();
+    return this;
+  }
+
+  @Override
+  public DocumentWriter forOfflineWrites() {
+    writer.forOfflineWrites();
+    return this;
+  }
 }

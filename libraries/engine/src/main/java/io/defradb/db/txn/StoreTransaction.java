@@ -365,7 +365,8 @@ final class StoreTransaction implements Transaction {
             database.settings(),
             access,
             principal.with(new RoleCheckedWriter.Unchecked(principal.rights())),
-            migrations());
+            migrations(),
+            principal.rights());
     return principal.hasRoles() ? new RoleCheckedWriter(writer, principal.rights()) : writer;
   }
 

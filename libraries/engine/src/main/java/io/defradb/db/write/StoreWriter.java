@@ -1,6 +1,7 @@
 package io.defradb.db.write;
 
 import io.defradb.acp.AccessControl;
+import io.defradb.acp.CollectionRights;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.acp.field.FieldAccess;
@@ -68,6 +69,8 @@ public final class StoreWriter implements DocumentWriter {
   private final Embeddings embeddings;
   private final KeyedWrites keyed;
   private final LocalState local;
+  private final Links links;
+  private Links.Rejected rejectedLinks;
 
   /** How much longer this writer waits for retention to free space. */
   private Duration patience = Duration.ofSeconds(10);
@@ -98,7 +101,8 @@ public final class StoreWriter implements DocumentWriter {
       WriteSettings settings,
       DocumentAccess access,
       Principal principal,
-      Migrations migrations) {
+      Migrations migrations,
+      CollectionRights callerRights) {
     this.migrations = migrations;
     this.target = target;
     this.finder = finder;
@@ -118,6 +122,17 @@ public final class StoreWriter implements DocumentWriter {
             new ChainKeys(target.blocks(), target.commits(), keys),
             finder.local(),
             random);
+    this.links =
+        new Links(
+            target,
+            finder,
+            (type, docId) ->
+                callerRights.mayRead(type.name())
+                    && access.isAllowed(principal, DocumentAccess.Permission.READ, type, docId));
+    this.rejectedLinks =
+        target.origin() instanceof Origin.Ingest
+            ? Links.Rejected.OTHER_TYPES
+            : Links.Rejected.OTHER_TYPES_AND_DELETED;
     this.keyed = new KeyedWrites(this, target, finder, random, embeddings, migrations);
   }
 
@@ -136,6 +151,18 @@ public final class StoreWriter implements DocumentWriter {
         isCreate ? height -> 0 : height -> random.counterNonce(collection.collectionId(), height));
   }
 
+  @Override
+  public DocumentWriter forCopies() {
+    rejectedLinks = Links.Rejected.NONE;
+    return this;
+  }
+
+  @Override
+  public DocumentWriter forOfflineWrites() {
+    rejectedLinks = Links.Rejected.OTHER_TYPES;
+    return this;
+  }
+
   KeyedCommits keyedCommits(CollectionVersion collection, EncryptionChoice encryption) {
     return new KeyedCommits(collection, catalog, random, encryption, !isIngest());
   }
@@ -146,7 +173,8 @@ public final class StoreWriter implements DocumentWriter {
 
   @Override
   public DocId create(
-      CollectionVersion collection, Map<String, Value> given, EncryptionChoice encryption) {
+      CollectionVersion collection, Map<String, Value> stated, EncryptionChoice encryption) {
+    Map<String, Value> given = links.resolve(collection, stated);
     if (collection.identity().hasKey()) {
       return keyed.create(collection, given, Map.of(), encryption);
     }
@@ -168,7 +196,8 @@ public final class StoreWriter implements DocumentWriter {
   @Override
   public DocId createCounting(
       CollectionVersion collection, Map<String, Value> given, Map<String, Value> increments) {
-    return keyed.create(collection, given, increments, EncryptionChoice.NONE);
+    return keyed.create(
+        collection, links.resolve(collection, given), increments, EncryptionChoice.NONE);
   }
 
   @Override
@@ -193,7 +222,8 @@ public final class StoreWriter implements DocumentWriter {
       Map<String, Value> given,
       EncryptionChoice encryption,
       Function<StoredDocument, Map<String, Value>> changes) {
-    return keyed.upsert(collection, given, Map.of(), encryption, changes);
+    return keyed.upsert(
+        collection, links.resolve(collection, given), Map.of(), encryption, changes);
   }
 
   @Override
@@ -265,7 +295,10 @@ public final class StoreWriter implements DocumentWriter {
     target.markers().of(collection.collectionId(), docId).requireNew();
     patience = target.sizeLimits().awaitRoom(collection, patience);
     checkEncryption(collection, encryption);
-    planned.forEach(it -> RelationRules.check(target, collection, docId, it.fields().values()));
+    planned.forEach(
+        it ->
+            links.check(
+                collection, docId, it.fields().values(), name -> Value.NULL, rejectedLinks));
     atomically(
         () -> {
           var change = new DocumentChange(tools, target, collection, docId, key, null, encryption);
@@ -326,7 +359,7 @@ public final class StoreWriter implements DocumentWriter {
 
   @Override
   public void update(CollectionVersion collection, DocId docId, Map<String, Value> changes) {
-    update(collection, docId, changes, (change, before) -> {});
+    update(collection, docId, links.resolve(collection, changes), (change, before) -> {});
   }
 
   @Override
@@ -389,7 +422,8 @@ public final class StoreWriter implements DocumentWriter {
       }
     }
     fields.putAll(vectors(collection, fields, name -> value(collection, before, name)));
-    RelationRules.check(target, collection, docId, fields.values());
+    links.check(
+        collection, docId, fields.values(), name -> value(collection, before, name), rejectedLinks);
     atomically(
         () -> {
           var change =

@@ -26,7 +26,7 @@ public record WriteRules(
       if (!FieldInput.fits(collection, field, ValueCbor.decode(StoredFields.kind(field), value))) {
         return Optional.of("the field " + field.name() + " does not fit its declared size or type");
       }
-      if (RelationRules.isOneToOneKey(catalog, collection, field)
+      if (Links.isOneToOneKey(catalog, collection, field)
           && indexes
                   .hidden()
                   .holders(overlay, shortId, StoredFields.number(collection, field.name()), value)

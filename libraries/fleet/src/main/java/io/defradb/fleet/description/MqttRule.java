@@ -24,12 +24,13 @@ public record MqttRule(String role, Map<String, List<String>> labels, MqttSource
     return role.equals(other.role) && Group.covers(labels, other.labels);
   }
 
-  boolean selects(String memberRole, Map<String, String> memberLabels) {
+  /** Returns whether this rule selects a member. */
+  public boolean selects(String memberRole, Map<String, String> memberLabels) {
     return role.equals(memberRole) && Group.matches(labels, memberLabels);
   }
 
   /** Returns the source of a member. Throws INVALID_ARGUMENT if a label is missing or unfit. */
-  MqttSource source(String memberName, Map<String, String> memberLabels) {
+  public MqttSource source(String memberName, Map<String, String> memberLabels) {
     MqttSource filled =
         source.filled(
             text -> new Operand(text, FieldKind.STRING, false).fill(memberName, memberLabels));

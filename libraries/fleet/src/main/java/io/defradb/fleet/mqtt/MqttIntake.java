@@ -37,7 +37,9 @@ public interface MqttIntake extends AutoCloseable {
     STORED,
     /** The node had the message or its values already. */
     REPEATED,
-    /** A rule ignores the message, or it is a retained copy of an earlier reading. */
+    /**
+     * A rule ignores the message, it has no wanted value, or it is a retained copy of a reading.
+     */
     IGNORED,
     /** The message does not fit. */
     REJECTED;
@@ -67,6 +69,14 @@ public interface MqttIntake extends AutoCloseable {
   /** The numbers of kept messages that a retry has stored, and that are still rejected. */
   record Retry(long stored, long rejected) {}
 
+  /**
+   * What one rule would make of a message, or of an item of its array.
+   *
+   * @param document the values as JSON; empty if there is no document
+   * @param reason why the message is rejected or ignored, or which paths it lacks; can be empty
+   */
+  record Preview(String filter, String collection, Count result, String document, String reason) {}
+
   Status status();
 
   /** Tells a subscriber without a source that it may have a source now. Does not block. */
@@ -75,7 +85,12 @@ public interface MqttIntake extends AutoCloseable {
   /** Returns at most {@code max} kept messages after a number, oldest first. */
   List<Rejection> rejections(long after, int max);
 
-  /** Tries the kept messages with the current rules. It changes no existing document. */
+  /** Returns the newest kept message of up to five topics, with a shortened payload. */
+  default List<Rejection> samples() {
+    return List.of();
+  }
+
+  /** Tries the kept messages with the current rules. It replaces no newer value. */
   Retry retry();
 
   /** Deletes the kept messages up to a number, and returns how many there were. */

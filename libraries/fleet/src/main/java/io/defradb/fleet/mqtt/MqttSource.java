@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * @param version one of {@link #VERSIONS}
  * @param qos the highest quality of service, 1 or 2
  * @param clientId empty = a random ID that the node stores
- * @param topics the first rule that matches a message applies
+ * @param topics the rules, of which {@link RuleOrder} chooses those of a message
  */
 public record MqttSource(
     String broker, String version, int qos, String clientId, List<TopicRule> topics) {
@@ -74,45 +74,44 @@ public record MqttSource(
 
   /**
    * Returns the filters to subscribe to. No topic matches two of them, because a broker may then
-   * send a message twice. Throws INVALID_ARGUMENT if that is impossible, or a rule has no effect.
+   * send a message twice, so filters that overlap become one wider filter. Throws INVALID_ARGUMENT
+   * if a rule would double the documents of another rule, or contradicts it.
    */
   public SortedSet<String> subscriptions() {
-    List<TopicFilter> earlier = new ArrayList<>();
     List<TopicFilter> wanted = new ArrayList<>();
-    for (TopicRule rule : topics) {
+    for (int i = 0; i < topics.size(); i++) {
+      TopicRule rule = topics.get(i);
       TopicFilter filter = TopicFilter.parse(rule.topic());
-      for (TopicFilter first : earlier) {
-        if (first.covers(filter)) {
+      for (TopicRule earlier : topics.subList(0, i)) {
+        if (earlier.equals(rule)
+            || (earlier.collection().isEmpty() != rule.collection().isEmpty()
+                && TopicFilter.parse(earlier.topic())
+                    .subscription()
+                    .equals(filter.subscription()))) {
           throw new DefraException(
               ErrorCode.INVALID_ARGUMENT,
-              "the rule for "
-                  + first
-                  + " takes all messages of "
+              "two rules for "
                   + filter
-                  + ": put the narrower rule first");
+                  + (earlier.equals(rule) ? " are equal" : " both store and ignore its messages")
+                  + ": remove one of them");
         }
       }
-      earlier.add(filter);
       if (!rule.collection().isEmpty()) {
-        wanted.removeIf(filter::covers);
-        wanted.add(filter);
-      }
-    }
-    for (int i = 0; i < wanted.size(); i++) {
-      for (TopicFilter other : wanted.subList(0, i)) {
-        if (other.overlaps(wanted.get(i))) {
-          throw new DefraException(
-              ErrorCode.INVALID_ARGUMENT,
-              "some topics match both "
-                  + other
-                  + " and "
-                  + wanted.get(i)
-                  + ", so their messages could arrive twice: narrow a filter, or let the later filter include the earlier filter");
-        }
+        addDisjoint(wanted, filter);
       }
     }
     return wanted.stream()
         .map(TopicFilter::subscription)
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  private static void addDisjoint(List<TopicFilter> filters, TopicFilter added) {
+    TopicFilter other = filters.stream().filter(added::overlaps).findFirst().orElse(null);
+    if (other == null) {
+      filters.add(added);
+    } else {
+      filters.remove(other);
+      addDisjoint(filters, added.union(other));
+    }
   }
 }

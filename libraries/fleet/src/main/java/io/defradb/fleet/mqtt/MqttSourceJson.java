@@ -22,6 +22,9 @@ public final class MqttSourceJson {
       rule.constants().forEach(node.putObject("set")::put);
       node.put("time", rule.time()).put("timeZone", rule.timeZone()).put("epoch", rule.epoch());
       node.put("update", rule.isUpdating());
+      if (!rule.each().isEmpty()) {
+        node.put("each", rule.each());
+      }
     }
   }
 
@@ -45,7 +48,8 @@ public final class MqttSourceJson {
         json.path("time").asText(),
         json.path("timeZone").asText(),
         json.path("epoch").asText(),
-        json.path("update").asBoolean());
+        json.path("update").asBoolean(),
+        json.path("each").asText());
   }
 
   private static Map<String, String> strings(JsonNode object) {

@@ -2,6 +2,7 @@ package io.defradb.fleet.mqtt;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -113,6 +114,21 @@ public record TopicFilter(List<String> levels) {
       }
     }
     return true;
+  }
+
+  /** Returns the narrowest filter that covers this filter and another that overlaps it. */
+  TopicFilter union(TopicFilter other) {
+    List<String> union = new ArrayList<>();
+    for (int i = 0; i < Math.max(levels.size(), other.levels.size()); i++) {
+      String own = i < levels.size() ? levels.get(i) : "#";
+      String theirs = i < other.levels.size() ? other.levels.get(i) : "#";
+      if (own.startsWith("#") || theirs.startsWith("#")) {
+        union.add("#");
+        break;
+      }
+      union.add(own.equals(theirs) ? own : "+");
+    }
+    return new TopicFilter(union);
   }
 
   /** A wildcard in the first level does not match the broker's own topics, such as $SYS. */

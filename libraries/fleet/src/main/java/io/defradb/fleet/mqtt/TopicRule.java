@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  * @param timeZone the zone of times without an offset
  * @param epoch the unit of times that are numbers, one of {@link #EPOCH_UNITS}
  * @param isUpdating whether a message may change the document of its key
+ * @param each the path of an array whose items are the readings
  */
 public record TopicRule(
     String topic,
@@ -37,7 +38,8 @@ public record TopicRule(
     String time,
     String timeZone,
     String epoch,
-    boolean isUpdating) {
+    boolean isUpdating,
+    String each) {
   /** The units of times that are numbers. Each is a thousandth of the previous unit. */
   public static final List<String> EPOCH_UNITS =
       List.of("seconds", "milliseconds", "microseconds", "nanoseconds");
@@ -62,7 +64,7 @@ public record TopicRule(
     Map<String, String> values = new TreeMap<>(constants);
     values.replaceAll((field, text) -> placeholders.apply(text));
     return new TopicRule(
-        filter, collection, value, fields, values, time, timeZone, epoch, isUpdating);
+        filter, collection, value, fields, values, time, timeZone, epoch, isUpdating, each);
   }
 
   private static String wildcards(String filter) {

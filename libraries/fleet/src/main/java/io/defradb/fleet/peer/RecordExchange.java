@@ -47,6 +47,8 @@ public final class RecordExchange
   /** The limit of responses that wait for slow peers. */
   private static final int UNSENT_KILOBYTES_MAX = 32 << 10;
 
+  public final RejectionSamples samples = new RejectionSamples();
+
   private final Membership membership;
   private final Scheduler scheduler;
   private final RecordMessages messages;
@@ -196,7 +198,7 @@ public final class RecordExchange
             Inventory.of(state),
             messages.registryVersion(state, session),
             membership.clock().instant());
-    Bytes message = messages.request(state, request).encode();
+    Bytes message = samples.addTo(messages.request(state, request)).encode();
     return session
         .connection
         .open(List.of(PROTOCOL))
@@ -233,6 +235,7 @@ public final class RecordExchange
     return CompletableFuture.supplyAsync(
         () -> {
           Bytes response = messages.respond(session, request).encode();
+          samples.accept(session.peer(), request);
           if (request.isSet("wantsReport")
               && membership.records().require().isHub(session.peer())) {
             onReportRequest.run();

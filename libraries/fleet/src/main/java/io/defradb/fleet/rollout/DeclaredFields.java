@@ -3,6 +3,7 @@ package io.defradb.fleet.rollout;
 import io.defradb.db.Catalog;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.change.TypeComparison;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -15,20 +16,6 @@ import java.util.Set;
  */
 final class DeclaredFields {
   private DeclaredFields() {}
-
-  /** Returns a field with the default, the deprecation and the relation of its declaration. */
-  static CollectionField merge(CollectionField field, CollectionField declared) {
-    if (field.isInSchema() != declared.isInSchema()
-        || (!field.kind().isRelation() && !field.kind().equals(declared.kind()))) {
-      return field;
-    }
-    CollectionField merged =
-        field.with(field.kind(), declared.defaultValue()).withDeprecation(declared.deprecation());
-    String relation = declared.relationName();
-    return relation == null || relation.equals(field.relationName())
-        ? merged
-        : merged.inRelation(relation);
-  }
 
   /** Updates the stored types. A relation keeps its name if one of its sides is only local. */
   static void store(Catalog catalog, Map<String, CollectionVersion> described) {
@@ -53,7 +40,7 @@ final class DeclaredFields {
                     it ->
                         localRelations.contains(it.relationName())
                             ? it
-                            : merge(it, type.field(it.name()).orElse(it)))
+                            : TypeComparison.merge(it, type.field(it.name()).orElse(it)))
                 .toList();
         if (!fields.equals(local.fields())) {
           changes.add(local.withFields(fields, local.schema()));

@@ -12,6 +12,7 @@ import io.defradb.fleet.description.NamedPolicy;
 import io.defradb.graphql.view.ViewValidator;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
+import io.defradb.schema.change.TypeComparison;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -121,8 +122,7 @@ record Installation(
                 + " with a policy, but this node has documents without owners");
       }
       catalog.put(
-          catalog.all().stream()
-              .filter(it -> it.collectionId().equals(local.collectionId()))
+          catalog.versionsOf(local.collectionId()).stream()
               .map(it -> it.withSettings(wanted, it.isBranchable(), it.vectorEmbeddings()))
               .toList());
     } else if (wanted == null
@@ -137,7 +137,7 @@ record Installation(
 
   private void dropIndexes(CollectionVersion local, Predicate<String> isRetired) {
     for (IndexDescription index : local.indexes()) {
-      if (isRetired.test(ManagedNames.signature(local, index))) {
+      if (isRetired.test(TypeComparison.signature(local, index))) {
         catalog.dropIndex(catalog.requireByName(local.name()), index.name());
       }
     }

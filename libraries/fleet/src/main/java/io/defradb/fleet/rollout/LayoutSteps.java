@@ -132,7 +132,12 @@ final class LayoutSteps {
             + (source.clientId().isEmpty() ? "" : ", client ID " + source.clientId()));
     source
         .topics()
-        .forEach(topic -> parts.put("MQTT topic " + topic.topic() + members, mapping(topic)));
+        .forEach(
+            topic ->
+                parts.merge(
+                    "MQTT topic " + topic.topic() + members,
+                    mapping(topic),
+                    (first, next) -> first + "; " + next));
   }
 
   private static String mapping(TopicRule rule) {
@@ -144,6 +149,7 @@ final class LayoutSteps {
     rule.fields().forEach((field, path) -> details.add(field + " from " + path));
     rule.constants().forEach((field, value) -> details.add(field + " = " + Quotation.of(value)));
     Stream.of(
+            Map.entry("a reading for each item of ", rule.each()),
             Map.entry("the payload in ", rule.value()),
             Map.entry("the time of receipt in ", rule.time()),
             Map.entry("local times of ", rule.timeZone()),

@@ -4,8 +4,7 @@ import io.defradb.db.LocalState;
 import io.defradb.fleet.description.Definitions;
 import io.defradb.graphql.sdl.SdlReader;
 import io.defradb.multiformats.Bytes;
-import io.defradb.schema.CollectionVersion;
-import io.defradb.schema.IndexDescription;
+import io.defradb.schema.change.TypeComparison;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,7 +28,8 @@ public record ManagedNames(Set<String> indexes, Set<String> views, Set<String> t
     Set<String> indexes = new TreeSet<>();
     definitions
         .active()
-        .forEach(type -> type.indexes().forEach(it -> indexes.add(signature(type, it))));
+        .forEach(
+            type -> type.indexes().forEach(it -> indexes.add(TypeComparison.signature(type, it))));
     Set<String> views = new TreeSet<>();
     definitions
         .views()
@@ -42,15 +42,6 @@ public record ManagedNames(Set<String> indexes, Set<String> views, Set<String> t
     byte[] stored = local.get(LocalState.Space.FLEET, KEY);
     List<String> lines = stored == null ? List.of() : Bytes.wrap(stored).toUtf8().lines().toList();
     return new ManagedNames(after("index ", lines), after("view ", lines), after("type ", lines));
-  }
-
-  /** Identifies an index by its effect, because its name can differ between members. */
-  static String signature(CollectionVersion type, IndexDescription index) {
-    return type.name()
-        + index.fields().stream()
-            .map(it -> it.name() + (it.isDescending() ? " DESC" : ""))
-            .collect(Collectors.joining(", ", "(", ")"))
-        + (index.isUnique() ? " unique" : "");
   }
 
   void write(LocalState local) {

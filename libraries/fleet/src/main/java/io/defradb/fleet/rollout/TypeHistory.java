@@ -9,12 +9,14 @@ import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.NamedPolicy;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.NamedRelations;
 import io.defradb.schema.RelationCompletion;
 import io.defradb.schema.RelationSides;
 import io.defradb.schema.Schema;
 import io.defradb.schema.SchemaField;
 import io.defradb.schema.SchemaFieldKind;
 import io.defradb.schema.SchemaIds;
+import io.defradb.schema.change.TypeComparison;
 import io.defradb.schema.draft.CollectionDraft;
 import io.defradb.schema.draft.NewCollections;
 import io.defradb.schema.rule.SchemaValidator;
@@ -40,7 +42,6 @@ final class TypeHistory {
   private final Set<String> shared = new HashSet<>();
   private final Map<String, CollectionVersion> former = new TreeMap<>();
   private final Map<String, String> idsByName = new HashMap<>();
-  private final Map<String, String> namesById = new HashMap<>();
 
   /**
    * Starts from the fleet's versions.
@@ -115,7 +116,10 @@ final class TypeHistory {
         .forEach(it -> roots.put(it.name(), it));
     roots.forEach((name, schema) -> idsByName.put(name, schema.root()));
     former.forEach((name, version) -> idsByName.put(name, version.collectionId()));
-    idsByName.forEach((name, id) -> namesById.put(id, name));
+    var stored = new NamedRelations(former.values());
+    var fresh = new NamedRelations(declared);
+    Map<String, CollectionVersion> declaredByName =
+        declared.stream().collect(Collectors.toMap(CollectionVersion::name, it -> it));
 
     List<String> reasons = new ArrayList<>();
     former.keySet().stream()
@@ -144,9 +148,15 @@ final class TypeHistory {
                   type.fields(),
                   List.of()));
       if (old != null) {
-        reasons.addAll(TypeRules.violations(old, wanted, namesById));
+        var comparison =
+            new TypeComparison(
+                stored.of(old),
+                fresh.of(
+                    Objects.requireNonNull(declaredByName.get(old.name()))
+                        .withSettings(policy, type.isBranchable(), List.of())));
+        reasons.addAll(comparison.obstacles());
         if (shared.contains(old.name())) {
-          TypeRules.policyViolation(old, wanted).ifPresent(reasons::add);
+          comparison.policyObstacle().ifPresent(reasons::add);
         }
         history.stream()
             .filter(it -> it.name().equals(old.name()))
@@ -178,7 +188,7 @@ final class TypeHistory {
       CollectionVersion old, CollectionVersion wanted, Schema declared) {
     List<CollectionField> fields = new ArrayList<>();
     for (CollectionField field : old.fields()) {
-      fields.add(DeclaredFields.merge(field, wanted.field(field.name()).orElse(field)));
+      fields.add(TypeComparison.merge(field, wanted.field(field.name()).orElse(field)));
     }
     wanted.fields().stream().filter(it -> old.indexOf(it.name()) < 0).forEach(fields::add);
     List<SchemaField> added =

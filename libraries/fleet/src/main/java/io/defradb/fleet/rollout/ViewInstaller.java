@@ -9,6 +9,7 @@ import io.defradb.graphql.GraphqlParser;
 import io.defradb.graphql.sdl.SdlReader;
 import io.defradb.graphql.view.StoredViewQueries;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.NamedRelations;
 import io.defradb.schema.RelationSides;
 import io.defradb.schema.draft.CollectionDraft;
 import java.util.HashMap;
@@ -61,15 +62,16 @@ record ViewInstaller(Transaction transaction, Set<String> managed) {
         || !stored.identity().equals(draft.identity())) {
       return false;
     }
-    Map<String, String> names =
-        transaction.catalog().active().stream()
-            .collect(Collectors.toMap(CollectionVersion::collectionId, CollectionVersion::name));
+
     Set<String> implicit = new HashSet<>(Set.of("_docID"));
     stored.fields().stream()
         .filter(it -> it.kind().isRelation())
         .forEach(it -> implicit.add(RelationSides.keyName(it.name())));
     Map<String, String> fields = new HashMap<>();
-    stored.fields().forEach(it -> fields.put(it.name(), TypeRules.kind(stored, it, names)));
+    new NamedRelations(transaction.catalog().active())
+        .of(stored)
+        .fields()
+        .forEach(it -> fields.put(it.name(), it.kind().text()));
     return draft.fields().stream().allMatch(it -> it.kind().text().equals(fields.remove(it.name())))
         && implicit.containsAll(fields.keySet());
   }

@@ -26,9 +26,11 @@ import io.defradb.logging.TaskFailures;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.service.LinkServices;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -172,6 +174,27 @@ public final class FleetServices implements AutoCloseable {
   /** Lets the member report the failures of further background tasks than its replication's. */
   public void watch(TaskFailures failures) {
     member().reporter.tasks.watch(failures);
+  }
+
+  /**
+   * Returns some rejected MQTT messages of each member that has reported any to this hub, by its
+   * name.
+   */
+  public Map<String, List<MqttIntake.Rejection>> mqttSamples() {
+    Map<String, List<MqttIntake.Rejection>> byName = new TreeMap<>();
+    records
+        .state()
+        .filter(FleetState::isHub)
+        .ifPresent(
+            state ->
+                member()
+                    .exchange
+                    .samples
+                    .received()
+                    .forEach(
+                        (peer, samples) ->
+                            byName.put(member().reporter.name(state, peer), samples)));
+    return byName;
   }
 
   /** Lets the member report the problems of its MQTT broker. */

@@ -1,5 +1,6 @@
 package io.defradb.fleet.service;
 
+import io.defradb.db.account.Reason;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.RetentionSummary;
 import io.defradb.embedded.sync.SyncProblem;
@@ -247,7 +248,7 @@ final class Reporter {
         .toList();
   }
 
-  private String name(FleetState state, PeerId peer) {
+  String name(FleetState state, PeerId peer) {
     return state
         .listed(peer)
         .or(() -> membership.registry().find(peer).map(RegisteredDevice::member))
@@ -318,6 +319,11 @@ final class Reporter {
         || sent == null
         || !receivers.containsAll(hubs)
         || isDue(sent, report, Duration.ofNanos(now - sentNanos))) {
+      MqttIntake running = intake;
+      boolean rejects =
+          Objects.requireNonNull(report.account()).entries().stream()
+              .anyMatch(it -> it.reason().equals(Reason.MQTT_REJECTED.label()));
+      exchange.samples.offer(running != null && rejects ? running.samples() : List.of());
       MemberReport marked = restored.mark(report);
       sent = report;
       sentNanos = now;

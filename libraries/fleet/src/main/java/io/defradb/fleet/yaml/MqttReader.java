@@ -7,6 +7,7 @@ import io.defradb.fleet.description.Hub;
 import io.defradb.fleet.description.MqttRule;
 import io.defradb.fleet.description.Operand;
 import io.defradb.fleet.mqtt.MqttSource;
+import io.defradb.fleet.mqtt.RuleOrder;
 import io.defradb.fleet.mqtt.TopicFilter;
 import io.defradb.fleet.mqtt.TopicRule;
 import io.defradb.schema.DocumentIdentity;
@@ -15,6 +16,7 @@ import io.defradb.schema.draft.CollectionDraft;
 import io.defradb.text.Quotation;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -138,6 +140,30 @@ public final class MqttReader {
     return source;
   }
 
+  /**
+   * Parses either kind of file for a trial. Of a fleet's file it returns the first entry with a
+   * rule for a topic, as a member with these labels would get it, and the types of the file.
+   */
+  public static Trial parseForTrial(String yaml, String topic, Map<String, String> labels) {
+    if (!YamlParser.parse(yaml).has("hubs")) {
+      return new Trial(parse(yaml), List.of());
+    }
+    FleetFile file = FleetFile.parse(yaml);
+    return file.layout().mqtt().stream()
+        .filter(it -> labels.isEmpty() || it.selects(it.role(), labels))
+        .map(
+            it -> new Trial(it.source(labels.getOrDefault("name", "device"), labels), file.types()))
+        .min(Comparator.comparing(it -> new RuleOrder(it.source().topics()).find(topic).isEmpty()))
+        .orElseThrow(
+            () ->
+                new DefraException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "no entry under mqtt selects a member with these labels"));
+  }
+
+  /** The rules to try, and the types that their file declares. */
+  public record Trial(MqttSource source, List<CollectionDraft> types) {}
+
   private static String requireKnownPlaceholders(String text) {
     new Operand(text, FieldKind.STRING, false).sample();
     return text;
@@ -148,6 +174,7 @@ public final class MqttReader {
         "topic",
         "collection",
         "ignore",
+        "each",
         "value",
         "fields",
         "set",
@@ -165,13 +192,15 @@ public final class MqttReader {
       throw entry.error("use either value or fields");
     }
     String zone = optional(entry, "timeZone");
-    if (!zone.isEmpty() && !ZoneId.getAvailableZoneIds().contains(zone)) {
+    if (!zone.isEmpty()
+        && !ZoneId.getAvailableZoneIds().contains(zone)
+        && !zone.matches("[-+](0\\d|1[0-4]):[0-5]\\d")) {
       throw entry
           .get("timeZone")
           .error(
               "unknown time zone "
                   + Quotation.of(zone)
-                  + ": use a name such as UTC or Europe/Berlin");
+                  + ": use a name such as UTC or Europe/Berlin, or an offset such as \"+01:00\"");
     }
     Map<String, String> constants = new TreeMap<>();
     entry.get("set").map().forEach((name, value) -> constants.put(name, value.text()));
@@ -184,7 +213,8 @@ public final class MqttReader {
         optional(entry, "time"),
         zone,
         entry.has("epoch") ? entry.get("epoch").oneOf("unit", TopicRule.EPOCH_UNITS) : "",
-        isOn(entry, "update"));
+        isOn(entry, "update"),
+        optional(entry, "each"));
   }
 
   private static Map<String, String> fields(YamlValue value) {

@@ -13,6 +13,7 @@ import io.defradb.fleet.yaml.FleetFile;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.replication.FlowSettings.Pacing;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.change.TypeComparison;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ class RolloutTest {
                     + it.isActive()
                     + it.indexes().stream()
                         .filter(index -> it.isActive())
-                        .map(index -> ManagedNames.signature(it, index))
+                        .map(index -> TypeComparison.signature(it, index))
                         .sorted()
                         .toList()
                     + (it.isActive()

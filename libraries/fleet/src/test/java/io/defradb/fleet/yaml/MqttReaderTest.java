@@ -77,8 +77,8 @@ class MqttReaderTest {
       {topic: a/b+, collection: Reading} | whole level
       {topic: a/#/b, collection: Reading} | last level
       {topic: a, collection: Reading, timeZone: Berlin} | unknown time zone
-      {topic: a/#, collection: Reading}, {topic: a/b, ignore: true} | narrower rule first
-      {topic: a/+, collection: Reading}, {topic: +/b, collection: Reading} | could arrive twice
+      {topic: a/+, collection: Reading}, {topic: a/+, ignore: true} | both store and ignore
+      {topic: a/+, collection: Reading}, {topic: a/+, collection: Reading} | are equal
       {topic: a, ignore: true} | needs a rule with a collection
       """)
   void givenRulesThatWouldLoseOrDoubleMessages_thenTheFileIsRejectedWithTheLine(

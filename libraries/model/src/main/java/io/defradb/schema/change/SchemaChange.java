@@ -85,8 +85,10 @@ public final class SchemaChange {
       String lensJson = schema.addsFieldsTo(from.schema()) ? migrationJson : null;
       isLensUsed |= lensJson != null;
       CollectionVersion to = next(from, schema, lensJson);
-      checkAddedFields(from, to, versions);
-      check(to, active);
+      if (!schema.fields().equals(from.schema().fields())) {
+        checkAddedFields(from, to, versions);
+        check(to, active);
+      }
       if (!schema.root().equals(from.collectionId())) {
         throw new DefraException(
             ErrorCode.INVALID_SCHEMA,
@@ -230,6 +232,10 @@ public final class SchemaChange {
 
   private static CollectionVersion next(
       CollectionVersion from, Schema schema, @Nullable String migrationJson) {
+    if (schema.root().equals(from.collectionId())
+        && schema.fields().equals(from.schema().fields())) {
+      return from.repeatedAs(schema.versionId());
+    }
     var fields = new ArrayList<>(from.fields());
     for (SchemaField field : schema.fields()) {
       if (from.field(field.name()).isEmpty()) {

@@ -7,6 +7,7 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.rule.Definition;
 import io.defradb.schema.rule.SchemaValidator;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,10 +21,25 @@ import java.util.Set;
  */
 final class VersionSet {
   private final Map<String, CollectionVersion> byId = new LinkedHashMap<>();
+  private final Map<String, Set<String>> idsByCollection = new HashMap<>();
   private final Set<String> changed = new LinkedHashSet<>();
 
   VersionSet(List<CollectionVersion> all) {
-    all.forEach(version -> byId.put(version.versionId(), version));
+    all.forEach(this::add);
+  }
+
+  private void add(CollectionVersion version) {
+    byId.put(version.versionId(), version);
+    idsByCollection
+        .computeIfAbsent(version.collectionId(), id -> new LinkedHashSet<>())
+        .add(version.versionId());
+  }
+
+  private List<CollectionVersion> allOf(CollectionVersion collection) {
+    return idsByCollection.getOrDefault(collection.collectionId(), Set.of()).stream()
+        .map(byId::get)
+        .filter(it -> it.collectionId().equals(collection.collectionId()))
+        .toList();
   }
 
   Optional<CollectionVersion> find(String versionId) {
@@ -40,10 +56,7 @@ final class VersionSet {
 
   /** Returns the versions of the same collection that its documents can have. */
   List<CollectionVersion> versionsOf(CollectionVersion collection) {
-    return all().stream()
-        .filter(it -> it.collectionId().equals(collection.collectionId()))
-        .filter(it -> !it.isAwaited() && !it.isLeftOver())
-        .toList();
+    return allOf(collection).stream().filter(it -> !it.isAwaited() && !it.isLeftOver()).toList();
   }
 
   /**
@@ -74,7 +87,7 @@ final class VersionSet {
   }
 
   void put(CollectionVersion version) {
-    byId.put(version.versionId(), version);
+    add(version);
     changed.add(version.versionId());
   }
 
@@ -87,10 +100,9 @@ final class VersionSet {
     if (chosen == null || chosen.isAwaited()) {
       throw new DefraException(ErrorCode.KEY_NOT_FOUND, "key not found");
     }
-    for (CollectionVersion version : List.copyOf(byId.values())) {
-      boolean isOfCollection = version.collectionId().equals(chosen.collectionId());
+    for (CollectionVersion version : allOf(chosen)) {
       boolean isToBeActive = version.versionId().equals(versionId);
-      if (isOfCollection && version.isActive() != isToBeActive) {
+      if (version.isActive() != isToBeActive) {
         put(version.withActive(isToBeActive));
       }
     }

@@ -7,6 +7,7 @@ import io.defradb.schema.SchemaField;
 import io.defradb.schema.SchemaFieldKind;
 import io.defradb.schema.SchemaIds;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,14 @@ public record VersionUnion(CollectionVersion local, CollectionVersion remote) {
   /** Returns whether the schema of one version has all fields of another. */
   public static boolean covers(CollectionVersion one, CollectionVersion other) {
     return missing(one, other).isEmpty();
+  }
+
+  /** Omits the versions that share their list of fields with an earlier version of their type. */
+  public static List<CollectionVersion> withDistinctFields(List<CollectionVersion> versions) {
+    Map<List<CollectionField>, String> names = new IdentityHashMap<>();
+    return versions.stream()
+        .filter(it -> !it.name().equals(names.put(it.fields(), it.name())))
+        .toList();
   }
 
   /** Returns a field that two versions of a collection define differently. */
@@ -41,6 +50,9 @@ public record VersionUnion(CollectionVersion local, CollectionVersion remote) {
 
   /** Returns a version whose relations lead to the new IDs of replaced collections. */
   public static CollectionVersion retarget(CollectionVersion version, Map<String, String> newIds) {
+    if (newIds.isEmpty()) {
+      return version.withFieldNumbers(List.of());
+    }
     String id = version.collectionId();
     UnaryOperator<SchemaFieldKind> moved =
         kind ->

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -21,6 +22,17 @@ public final class NewCollections {
 
   public NewCollections(SchemaValidator rules) {
     this.rules = rules;
+  }
+
+  /**
+   * Returns the fields that a new node would derive from the drafts, without any validation.
+   *
+   * @param otherTypes the names of further types to which relations can lead
+   */
+  public static List<CollectionVersion> unchecked(
+      List<CollectionDraft> drafts, Set<String> otherTypes) {
+    var completion = new DraftCompletion(drafts, List.of(), otherTypes);
+    return completion.collections(SchemaIds.assign(completion.schemas()));
   }
 
   /** Returns the collections of a text that extends no existing type. */

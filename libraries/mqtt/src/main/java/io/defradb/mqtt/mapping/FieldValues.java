@@ -1,6 +1,8 @@
 package io.defradb.mqtt.mapping;
 
+import io.defradb.document.DateTimes;
 import io.defradb.document.FieldKind;
+import io.defradb.document.InputText;
 import io.defradb.document.JsonText;
 import io.defradb.document.NumberLiteral;
 import io.defradb.document.Value;
@@ -9,27 +11,38 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.mqtt.TopicRule;
 import io.defradb.multiformats.Bytes;
+import io.defradb.text.BooleanText;
+import io.defradb.text.DateStyle;
+import io.defradb.text.DateText;
+import io.defradb.text.NumberText;
 import io.defradb.text.Utf8;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts the parts of a message with {@link ValueConverter#EXACT}. It first gives a type to plain
- * text, and brings the times of devices into the form of RFC 3339. Throws INVALID_VALUE.
+ * Converts the parts of a message with {@link ValueConverter#EXACT}. It first reads each spelling
+ * that has one meaning, as an import of files does. Throws INVALID_VALUE.
  */
 record FieldValues(TopicRule rule, Instant received) {
-  private static final Pattern LOCAL_TIME =
-      Pattern.compile("\\d{4}-\\d\\d-\\d\\d[T ]\\d\\d:\\d\\d:\\d\\d(\\.\\d{1,9})?");
+  private static final Set<String> NO_VALUE =
+      Set.of("", "nan", "-nan", "null", "none", "unavailable", "unknown", "n/a");
+  private static final int NO_VALUE_BYTES_MAX = 16;
+  private static final Pattern PLAIN_NUMBER =
+      Pattern.compile("[-+]?\\d+(\\.\\d+)?([eE][-+]?\\d+)?");
   private static final Pattern EPOCH = Pattern.compile("-?\\d{1,19}(\\.\\d{1,9})?");
   private static final Duration DELAY_MAX = Duration.ofMinutes(10);
   private static final BigDecimal BILLION = BigDecimal.valueOf(1_000_000_000);
@@ -46,43 +59,116 @@ record FieldValues(TopicRule rule, Instant received) {
     return ofText(field, kind, payload.toUtf8());
   }
 
+  /**
+   * Returns whether an input or a payload says that a sensor has no value. A string can be any
+   * word.
+   */
+  static boolean isAbsent(FieldKind kind, @Nullable Object input) {
+    boolean takesWords =
+        kind == FieldKind.STRING || kind == FieldKind.BLOB || kind == FieldKind.JSON;
+    if (input instanceof Bytes payload) {
+      return payload.length() == 0
+          || (!takesWords
+              && payload.length() <= NO_VALUE_BYTES_MAX
+              && isAbsent(kind, payload.toUtf8()));
+    }
+    return !takesWords
+        && (input instanceof String || input instanceof NumberLiteral)
+        && NO_VALUE.contains(input.toString().strip().toLowerCase(Locale.ROOT));
+  }
+
   /** Converts a level of a topic, a constant, or a payload. */
   Value ofText(String field, FieldKind kind, String text) {
-    String bare = text.strip();
     return ofJson(
-        field,
-        kind,
-        switch (kind) {
-          case STRING -> text;
-          case ID, BLOB, DECIMAL, DATE_TIME -> bare;
-          case INT, FLOAT32, FLOAT64 -> new NumberLiteral(bare);
-          case BOOLEAN ->
-              switch (bare.toLowerCase(Locale.ROOT)) {
-                case "true", "on", "1" -> true;
-                case "false", "off", "0" -> false;
-                default -> bare;
-              };
-          default -> JsonText.parse(text);
-        });
+        field, kind, kind == FieldKind.JSON || kind.isArray() ? JsonText.parse(text) : text);
   }
 
   /** Converts a value of a JSON payload. */
   Value ofJson(String field, FieldKind kind, @Nullable Object input) {
-    boolean isTime = kind == FieldKind.DATE_TIME && input != null;
-    return ValueConverter.EXACT.field(
-        field, kind, isTime ? time(field, Objects.requireNonNull(input)) : input);
+    FieldKind element = kind.element();
+    Object read =
+        element != null && input instanceof List<?> items
+            ? items.stream()
+                .<@Nullable Object>map(
+                    it -> isAbsent(element, it) ? null : spelled(field, element, it))
+                .toList()
+            : spelled(field, kind, input);
+    return ValueConverter.EXACT.field(field, kind, read);
   }
 
-  private Object time(String field, Object input) {
-    String text = input.toString();
-    try {
-      if (LOCAL_TIME.matcher(text).matches()) {
-        return ofLocalTime(field, text).toString();
-      }
-      return EPOCH.matcher(text).matches() ? ofEpoch(field, text).toString() : input;
-    } catch (DateTimeException | ArithmeticException impossible) {
-      throw invalid("the value is not a valid time", field, text);
+  private @Nullable Object spelled(String field, FieldKind kind, @Nullable Object input) {
+    if (input == null
+        || kind == FieldKind.JSON
+        || kind.isArray()
+        || input instanceof Map
+        || input instanceof List) {
+      return input;
     }
+    String text = input.toString();
+    // A payload that is one value can be a JSON string.
+    String bare = text.strip().replaceFirst("^\"(.*)\"$", "$1");
+    return switch (kind) {
+      case STRING -> text;
+      case INT, FLOAT32, FLOAT64 -> new NumberLiteral(number(field, kind, bare));
+      case DECIMAL -> number(field, kind, bare);
+      case BOOLEAN ->
+          Optional.ofNullable(BooleanText.parse(bare))
+              .orElseThrow(
+                  () ->
+                      invalid("the value is neither true nor false, such as ON or 0", field, text));
+      case DATE_TIME -> time(field, bare);
+      default -> bare;
+    };
+  }
+
+  /** Returns the digits of a number in the syntax of JSON. */
+  private static String number(String field, FieldKind kind, String text) {
+    NumberText point = NumberText.parse(text, '.');
+    NumberText comma = PLAIN_NUMBER.matcher(text).matches() ? null : NumberText.parse(text, ',');
+    NumberText number = point != null ? point : comma;
+    if (number == null || text.endsWith("-") || text.endsWith(")")) {
+      throw invalid(
+          "the value is not a number: store it in a String field, or correct the path",
+          field,
+          text);
+    }
+    if (point != null && comma != null && !point.digits().equals(comma.digits())) {
+      throw invalid(
+          "the comma can separate thousands or a fraction: store the value in a String field",
+          field,
+          text);
+    }
+    if (kind == FieldKind.INT && new BigDecimal(number.digits()).stripTrailingZeros().scale() > 0) {
+      throw invalid(
+          "the value has a fraction, but the field is an Int: give the rule a Float field",
+          field,
+          text);
+    }
+    return number.digits();
+  }
+
+  /** Returns a time in the form of RFC 3339. */
+  private String time(String field, String text) {
+    if (EPOCH.matcher(text).matches()) {
+      try {
+        return ofEpoch(field, text).toString();
+      } catch (DateTimeException | ArithmeticException impossible) {
+        throw invalid("the value is not a valid time", field, text);
+      }
+    }
+    DateText date = DateText.parse(text);
+    LocalDate day =
+        date == null || !date.isOrdered() || !date.hasCentury() ? null : date.day(DateStyle.YMD, 0);
+    if (date == null || day == null) {
+      throw invalid(
+          "the value is not a time that begins with its year or names its month, such as 2026-01-31 12:00:00",
+          field,
+          text);
+    }
+    String local =
+        day.atTime(date.time()).format(DateTimeFormatter.ISO_LOCAL_DATE_TIME)
+            + (date.fraction().isEmpty() ? "" : "." + date.fraction());
+    return date.offset().isEmpty() ? ofLocalTime(field, local).toString() : local + date.offset();
   }
 
   /** A time in the hour that occurs twice gets the offset that fits its receipt. */
@@ -90,7 +176,8 @@ record FieldValues(TopicRule rule, Instant received) {
     if (rule.timeZone().isEmpty()) {
       throw invalid("the time has no offset: add timeZone to the rule", field, text);
     }
-    LocalDateTime local = LocalDateTime.parse(text.replace(' ', 'T'));
+    LocalDateTime local =
+        LocalDateTime.ofInstant(DateTimes.instant(DateTimes.canonical(text + "Z")), ZoneOffset.UTC);
     List<ZoneOffset> offsets = ZoneId.of(rule.timeZone()).getRules().getValidOffsets(local);
     if (offsets.isEmpty()) {
       throw invalid("the time does not exist in " + rule.timeZone(), field, text);
@@ -130,6 +217,7 @@ record FieldValues(TopicRule rule, Instant received) {
   }
 
   private static DefraException invalid(String message, String field, String value) {
-    return new DefraException(ErrorCode.INVALID_VALUE, message, "Field", field, "Value", value);
+    return new DefraException(
+        ErrorCode.INVALID_VALUE, message, "Field", field, "Value", InputText.excerpt(value));
   }
 }

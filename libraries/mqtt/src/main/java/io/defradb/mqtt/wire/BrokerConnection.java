@@ -28,6 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -57,6 +58,7 @@ public final class BrokerConnection implements AutoCloseable {
   private Socket socket;
   private DataInputStream in = new DataInputStream(InputStream.nullInputStream());
   private long pingIntervalNanos = TimeUnit.SECONDS.toNanos(KEEP_ALIVE_SECONDS) / 4;
+  private @Nullable Duration sessionExpiry;
   private long pingedNanos = System.nanoTime();
 
   /** The time for which reads have waited in vain since the last packet. */
@@ -112,7 +114,19 @@ public final class BrokerConnection implements AutoCloseable {
     if (keepAlive != null && keepAlive.value() instanceof Integer seconds && seconds > 0) {
       pingIntervalNanos = Math.min(pingIntervalNanos, TimeUnit.SECONDS.toNanos(seconds) / 2);
     }
+    MqttProperties.MqttProperty<?> expiry =
+        accepted.variableHeader().properties().getProperty(SESSION_EXPIRY);
+    if (expiry != null && expiry.value() instanceof Integer seconds && seconds != NEVER) {
+      sessionExpiry = Duration.ofSeconds(Integer.toUnsignedLong(seconds));
+    }
     return accepted.variableHeader().isSessionPresent();
+  }
+
+  /**
+   * Returns how long the broker keeps the session without a connection, if it has named a limit.
+   */
+  public Optional<Duration> sessionExpiry() {
+    return Optional.ofNullable(sessionExpiry);
   }
 
   private static MqttMessage request(

@@ -82,6 +82,7 @@ final class MutationParser {
         inputs,
         arguments.isTrue("encrypt"),
         encrypted == null ? new LinkedHashSet<>() : new LinkedHashSet<>(encrypted),
+        arguments.isTrue("inputOrder"),
         selected);
   }
 

@@ -9,6 +9,7 @@ import io.defradb.graphql.schema.TypeDef;
 import io.defradb.graphql.schema.TypeSystem;
 import io.defradb.graphql.syntax.Document;
 import io.defradb.graphql.syntax.TypeRef;
+import io.defradb.graphql.validation.OtherSpellings;
 import io.defradb.graphql.validation.Scalars;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -156,7 +157,11 @@ public final class VariableValues {
     names.removeAll(type.fields().keySet());
     names.removeIf(this::isEquality);
     for (String name : names) {
-      faults.add("In field \"" + name + "\": Unknown field.");
+      faults.add(
+          "In field \""
+              + name
+              + "\": Unknown field."
+              + OtherSpellings.hint(name, type.fields().keySet()));
     }
     var members = new LinkedHashMap<String, InputValue>();
     for (Map.Entry<?, ?> member : object.entrySet()) {

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Generates the GraphQL types of one collection or view. */
@@ -65,6 +66,24 @@ final class CollectionTypes {
     return FUNCTION_WORDS.getOrDefault(function, "");
   }
 
+  /**
+   * Returns the type of an aggregate over collections. It is JSON if the result can be a string.
+   */
+  static String resultType(String function, Stream<CollectionVersion> targets) {
+    if (function.equals("_count")) {
+      return "Int";
+    }
+    boolean takesTimes = function.equals("_min") || function.equals("_max");
+    return targets.anyMatch(
+            it ->
+                !it.identity().decimals().isEmpty()
+                    || (takesTimes
+                        && it.fields().stream()
+                            .anyMatch(field -> it.valueKind(field) == FieldKind.DATE_TIME)))
+        ? "JSON"
+        : "Float";
+  }
+
   private void generate() {
     types.add(object());
     types.add(filter());
@@ -90,7 +109,15 @@ final class CollectionTypes {
     }
     fields.add(field("_group", TypeDescriptions.GROUP, list(name), documents(collection, false)));
     for (String function : FUNCTIONS) {
-      TypeRef type = named(function.equals("_count") ? "Int" : "Float");
+      TypeRef type =
+          named(
+              resultType(
+                  function,
+                  Stream.concat(
+                      Stream.of(collection),
+                      members.stream()
+                          .filter(Member.Many.class::isInstance)
+                          .map(Member::related))));
       fields.add(field(function, words(function), type, aggregateArguments(function)));
     }
     fields.add(

@@ -4,6 +4,7 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
+import io.defradb.schema.change.VersionUnion;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -71,15 +72,15 @@ public final class ReservedNames {
   private static void check(
       List<CollectionVersion> changes, List<CollectionVersion> known, boolean isDescribed) {
     Map<String, Set<String>> fields = new HashMap<>();
-    for (CollectionVersion version : known) {
+    for (CollectionVersion version : VersionUnion.withDistinctFields(known)) {
       Set<String> names = fields.computeIfAbsent(version.name(), key -> new HashSet<>());
       version.fields().forEach(field -> names.add(field.name()));
     }
-    var added = new ArrayList<CollectionVersion>();
+    Map<String, CollectionVersion> added = new LinkedHashMap<>();
     for (CollectionVersion version : changes) {
       Set<String> before = fields.getOrDefault(version.name(), Set.of());
       if (!fields.containsKey(version.name()) && !version.isAwaited()) {
-        added.add(version);
+        added.merge(version.name(), version, (other, it) -> other.isActive() ? other : it);
       }
       for (CollectionField field : version.fields()) {
         if (!before.contains(field.name()) && !(isDescribed && isOfGraphql(field.name()))) {
@@ -89,8 +90,8 @@ public final class ReservedNames {
     }
     if (!added.isEmpty()) {
       Set<String> own = TypeSystem.own().stream().map(TypeDef::name).collect(Collectors.toSet());
-      added.forEach(version -> checkName(version.name(), own, isDescribed));
-      checkTypes(added, known);
+      added.keySet().forEach(name -> checkName(name, own, isDescribed));
+      checkTypes(List.copyOf(added.values()), known);
     }
     checkDecimalTypes(changes, known);
   }

@@ -37,7 +37,9 @@ final class RootTypes {
     if (!collections.isEmpty()) {
       fields.add(aggregate("_count", "Int", counted));
       for (String function : CollectionTypes.NUMERIC_FUNCTIONS) {
-        fields.add(aggregate(function, "Float", numeric));
+        fields.add(
+            aggregate(
+                function, CollectionTypes.resultType(function, collections.stream()), numeric));
       }
     }
     return object(QUERY, fields);
@@ -99,7 +101,9 @@ final class RootTypes {
             answer,
             input("input", "The documents to create.", listOfRequired(name + "MutationInputArg")),
             input("encrypt", "Whether the documents are encrypted as a whole.", named("Boolean")),
-            input("encryptFields", "Fields to encrypt.", listOfRequired(name + "ExplicitField"))));
+            input("encryptFields", "Fields to encrypt.", listOfRequired(name + "ExplicitField")),
+            input(
+                "inputOrder", "Whether the result has the order of the input.", named("Boolean"))));
     fields.add(
         field(
             "update_" + name,

@@ -11,6 +11,7 @@ import io.defradb.graphql.syntax.TypeRef;
 import io.defradb.graphql.validation.Scalars;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the {@code @default} directive in a GraphQL schema (SDL) into the default value of a
@@ -31,9 +32,14 @@ final class DefaultDirectiveReader {
 
   private DefaultDirectiveReader() {}
 
+  /** Returns the name of the argument for a type; null if the type cannot have a default. */
+  static @Nullable String argument(String typeName) {
+    return ARGUMENTS.get(typeName);
+  }
+
   static Value read(SdlDocument.Field field, Node.Directive directive) {
     String typeName = field.type() instanceof TypeRef.Named named ? named.name() : "List";
-    String argumentName = ARGUMENTS.get(typeName);
+    String argumentName = argument(typeName);
     if (argumentName == null) {
       throw new DefraException(
           ErrorCode.INVALID_SCHEMA,

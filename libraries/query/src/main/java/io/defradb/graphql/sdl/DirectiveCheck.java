@@ -34,6 +34,9 @@ final class DirectiveCheck {
           "policy",
           "relation");
 
+  private static final String DEFAULT_HINT =
+      " That is the form of DefraDB 1.x; this node follows v0.19, where the argument depends on the type: string, bool, int, float, dateTime, json or blob.";
+
   private final TypeSystem own;
 
   private final List<String> errors = new ArrayList<>();
@@ -104,7 +107,9 @@ final class DirectiveCheck {
                 + "\" on directive \"@"
                 + directive.name()
                 + "\"."
-                + Suggestions.didYouMean(argument.name(), known.arguments().keySet())
+                + (directive.name().equals("default") && argument.name().equals("value")
+                    ? DEFAULT_HINT
+                    : Suggestions.didYouMean(argument.name(), known.arguments().keySet()))
                 + " Place: "
                 + place);
       } else if (!invalid.isEmpty()) {

@@ -11,8 +11,8 @@ import java.util.Set;
  * @param added new types, in the order of the text
  * @param extensions new fields, indexes and identity declarations of existing types, and nothing
  *     else
- * @param marks the fields of extensions whose only directive is {@code @deprecated}, as {@code
- *     Type.field}; these may exist already
+ * @param marks the fields of extensions that set or remove a deprecation, as {@code Type.field};
+ *     these may exist already
  */
 public record SdlTypes(
     List<CollectionDraft> added, List<CollectionDraft> extensions, Set<String> marks) {

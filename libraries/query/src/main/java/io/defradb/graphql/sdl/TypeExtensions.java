@@ -16,14 +16,13 @@ import java.util.Set;
  * extend, and validates extensions of existing collections.
  */
 final class TypeExtensions {
-  /**
-   * Directives that are valid for new fields of an existing type. All others define what applies
-   * when a document is created.
-   */
+  /** Directives that are valid for new fields of an existing type. */
   private static final Set<String> ALLOWED_LATER =
       Set.of(
+          "constraints",
           "crdt",
           "decimal",
+          "default",
           "deprecated",
           "generated",
           "index",
@@ -64,13 +63,17 @@ final class TypeExtensions {
     return joined;
   }
 
-  /** Returns the fields whose only directive is {@code @deprecated}, as {@code Type.field}. */
+  /** Returns the fields with {@code @deprecated} and at most a default, as {@code Type.field}. */
   static Set<String> marks(List<SdlDocument.Type> extensions) {
     Set<String> marks = new HashSet<>();
     for (SdlDocument.Type type : extensions) {
       for (SdlDocument.Field field : type.fields()) {
-        List<Node.Directive> directives = field.directives();
-        if (directives.size() == 1 && directives.get(0).name().equals("deprecated")) {
+        List<String> directives =
+            field.directives().stream()
+                .map(Node.Directive::name)
+                .filter(it -> !it.equals("default"))
+                .toList();
+        if (directives.equals(List.of("deprecated"))) {
           marks.add(type.name() + "." + field.name());
         }
       }

@@ -106,7 +106,7 @@ final class DefinitionValidator {
               + "\" on type \""
               + parent.name()
               + "\"."
-              + Suggestions.didYouMean(field.name(), shown(parent)));
+              + OtherSpellings.hintOrSimilar(field.name(), shown(parent)));
     }
     TypeDef.ObjectType answered = null;
     if (known != null) {
@@ -196,19 +196,26 @@ final class DefinitionValidator {
                 + argument.name()
                 + "\" on "
                 + place
-                + Suggestions.didYouMean(argument.name(), known.keySet()));
+                + OtherSpellings.hintOrSimilar(argument.name(), known.keySet()));
       }
       if (!names.add(argument.name())) {
         messages.add("There can be only one argument named \"" + argument.name() + "\".");
       }
-      literal(argument.value(), input == null ? null : input.type());
+      if (input != null
+          && argument.name().equals("docID")
+          && input.type() instanceof TypeRef.ListOf
+          && argument.value() instanceof Literal.Variable variable) {
+        uses.add(new VariableUse(variable.name(), input.type(), true));
+      } else {
+        literal(argument.value(), input == null ? null : input.type());
+      }
     }
   }
 
   /** Records variables and reports duplicate members. */
   private void literal(Literal literal, @Nullable TypeRef expected) {
     if (literal instanceof Literal.Variable variable) {
-      uses.add(new VariableUse(variable.name(), expected));
+      uses.add(new VariableUse(variable.name(), expected, false));
     } else if (literal instanceof Literal.ListValue listValue) {
       TypeRef inner = expected instanceof TypeRef.NonNull nonNull ? nonNull.inner() : expected;
       TypeRef element = inner instanceof TypeRef.ListOf list ? list.element() : null;

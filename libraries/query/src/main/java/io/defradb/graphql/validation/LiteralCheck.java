@@ -77,7 +77,11 @@ public final class LiteralCheck {
                   && choice.values().containsKey(enumValue.name())
               : isInRange(
                   Scalars.ofLiteral(type.baseName(), literal, name -> Value.NULL, converter));
-      return isValid ? List.of() : List.of(Scalars.error(type, literal, null));
+      String hint =
+          !isValid && named instanceof TypeDef.EnumType choice
+              ? OtherSpellings.hint(literal.toString(), choice.values().keySet())
+              : "";
+      return isValid ? List.of() : List.of(Scalars.error(type, literal, null) + hint);
     } catch (DefraException rejected) {
       return List.of(Scalars.error(type, literal, rejected));
     }
@@ -113,7 +117,11 @@ public final class LiteralCheck {
     for (Literal.Member member : object.members()) {
       given.put(member.name(), member.value());
       if (!input.fields().containsKey(member.name())) {
-        errors.add("In field \"" + member.name() + "\": Unknown field.");
+        errors.add(
+            "In field \""
+                + member.name()
+                + "\": Unknown field."
+                + OtherSpellings.hint(member.name(), input.fields().keySet()));
       }
     }
     for (TypeDef.Input field : input.fields().values()) {

@@ -199,7 +199,7 @@ public final class Validator {
     }
     TypeRef effective =
         variable.defaultValue() == null ? variable.type() : variable.type().required();
-    if (!VariableUse.isFitting(effective, use.expected())) {
+    if (!use.accepts(effective)) {
       messages.add(
           "Variable \"$"
               + use.name()

@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  * validation can compare it with the variable's declaration.
  *
  * @param expected the expected type; null if any type is accepted
+ * @param isDocIds whether it is the argument {@code docID}, whose type differs between queries and
+ *     mutations
  */
-record VariableUse(String name, @Nullable TypeRef expected) {
+record VariableUse(String name, @Nullable TypeRef expected, boolean isDocIds) {
 
   /**
    * The other types that fit a type. SDL calls a Float64 a Float, and requests must survive the
@@ -25,6 +27,13 @@ record VariableUse(String name, @Nullable TypeRef expected) {
           Set.of("String", "Int"),
           "DecimalOperatorBlock",
           Set.of("StringOperatorBlock"));
+
+  /** Returns whether a variable of a type is valid here. */
+  boolean accepts(TypeRef given) {
+    return expected == null
+        || isFitting(given, expected)
+        || (isDocIds && given.toString().matches("(ID|String)!?|\\[(ID|String)!]!?"));
+  }
 
   /** Returns whether a value of type {@code given} is valid where {@code expected} is required. */
   static boolean isFitting(TypeRef given, TypeRef expected) {

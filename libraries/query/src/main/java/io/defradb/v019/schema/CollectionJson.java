@@ -20,6 +20,7 @@ import io.defradb.schema.json.KindJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -37,14 +38,26 @@ public final class CollectionJson {
     TreeText.write(json, tree(CollectionDescription.of(version)));
   }
 
+  /** Writes the description of a version, with the differences that an extension has left. */
+  public static void write(JsonWriter json, CollectionVersion version, List<String> notApplied) {
+    ObjectNode tree = tree(CollectionDescription.of(version));
+    notApplied.forEach(it -> tree.withArrayProperty("NotApplied").add(it));
+    TreeText.write(json, tree);
+  }
+
   /** Writes {@code {"version","schema"}}. */
   public static void writeWithSchema(JsonWriter json, CollectionVersion version) {
+    beginWithSchema(json, version).endObject();
+  }
+
+  /** Writes the same fields as {@link #writeWithSchema}, and leaves the object open. */
+  public static JsonWriter beginWithSchema(JsonWriter json, CollectionVersion version) {
     json.beginObject();
     json.name("version");
     write(json, version);
     json.name("schema");
     SchemaJson.write(json, version.schema());
-    json.endObject();
+    return json;
   }
 
   /** Writes the description of an index. */

@@ -568,10 +568,6 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     Catalog catalog = transaction.catalog();
     return catalog
         .activeById(collectionId)
-        .or(
-            () ->
-                catalog.all().stream()
-                    .filter(it -> it.collectionId().equals(collectionId))
-                    .findFirst());
+        .or(() -> catalog.versionsOf(collectionId).stream().findFirst());
   }
 }

@@ -229,7 +229,12 @@ class MonitoringSystemTest {
       for (JsonNode group : alerts.path("groups")) {
         // The tests of the comparison and of the Iceberg connector cover their groups.
         if (!Set.of("lake", "iceberg").contains(group.path("name").asText())) {
-          group.findValues("expr").forEach(expression -> expressions.add(expression.asText()));
+          // The expression of a recording rule is checked, so the alerts that only read its result
+          // need not be.
+          List<String> recorded = group.findValuesAsText("record");
+          group.findValuesAsText("expr").stream()
+              .filter(it -> !recorded.contains(it.strip()))
+              .forEach(expressions::add);
         }
       }
     }

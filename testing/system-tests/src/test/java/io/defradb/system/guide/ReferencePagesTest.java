@@ -25,6 +25,7 @@ class ReferencePagesTest {
         "guide/first-node.md",
         "guide/production.md",
         "guide/schema-changes.md",
+        "reference/schema.md",
         "reference/access-control.md",
         "reference/changes.md",
         "reference/cli.md",

@@ -9,9 +9,12 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler;
 import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler;
+import io.netty.handler.timeout.IdleStateEvent;
+import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.channels.ClosedChannelException;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // the pipe observes the channel's end
 final class BinaryMessageCodec extends ChannelDuplexHandler {
+  /**
+   * Proxies close a WebSocket that is quiet for 60 or even 30 seconds. The server's ping serves
+   * both sides.
+   */
+  private static final int SERVER_IDLE_SECONDS = 25;
+
+  private static final int CLIENT_IDLE_SECONDS = 28;
+
   private @Nullable PendingWriteQueue waiting;
 
   @Override
@@ -44,10 +55,22 @@ final class BinaryMessageCodec extends ChannelDuplexHandler {
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    if (event instanceof IdleStateEvent) {
+      context.writeAndFlush(new PingWebSocketFrame());
+      return;
+    }
     boolean isOpen =
         event == WebSocketClientProtocolHandler.ClientHandshakeStateEvent.HANDSHAKE_COMPLETE
             || event instanceof WebSocketServerProtocolHandler.HandshakeComplete;
     if (isOpen && waiting != null) {
+      int idleSeconds =
+          event instanceof WebSocketServerProtocolHandler.HandshakeComplete
+              ? SERVER_IDLE_SECONDS
+              : CLIENT_IDLE_SECONDS;
+      context
+          .pipeline()
+          .addFirst(
+              new IdleStateHandler(0, 0, idleSeconds)); // first, so that it sees pings and pongs
       PendingWriteQueue early = waiting;
       waiting = null;
       early.removeAndWriteAll();

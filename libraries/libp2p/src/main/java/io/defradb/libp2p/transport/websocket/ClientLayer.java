@@ -4,7 +4,9 @@ import io.defradb.libp2p.address.AddressProtocol;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.transport.tcp.SocketLayer;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolConfig;
 import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler;
@@ -32,6 +34,8 @@ record ClientLayer(WebSocketAddress target, Optional<SSLContext> tls) implements
         new WebSocketClientProtocolHandler(
             WebSocketClientProtocolConfig.newBuilder()
                 .webSocketUri(target.uri())
+                // Firewalls block requests without an agent.
+                .customHeaders(new DefaultHttpHeaders().set(HttpHeaderNames.USER_AGENT, "defradb"))
                 .maxFramePayloadLength(ServerLayer.FRAME_BYTES_MAX)
                 .build()),
         new BinaryMessageCodec());

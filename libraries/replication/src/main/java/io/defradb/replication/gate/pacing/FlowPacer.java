@@ -74,8 +74,8 @@ public final class FlowPacer {
 
   private synchronized FlowGroup limited(Key key, FlowSettings.Pacing pacing, Catalog catalog) {
     hasLimits = true;
-    catalog.all().stream()
-        .filter(version -> version.collectionId().equals(key.collectionId))
+    catalog
+        .versionsOf(key.collectionId)
         .forEach(version -> collectionIds.put(version.versionId(), key.collectionId));
     long now = nanoTime.getAsLong();
     FlowRate rate = rates.computeIfAbsent(key, any -> new FlowRate(pacing.bytesPerSecond(), now));

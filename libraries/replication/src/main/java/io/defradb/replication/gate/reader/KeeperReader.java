@@ -116,8 +116,7 @@ public final class KeeperReader {
   private static boolean isDropped(Catalog catalog, String collectionId) {
     return catalog.isRemoved(collectionId)
         && catalog.removedUpTo().containsKey(collectionId)
-        && catalog.all().stream()
-            .filter(version -> version.collectionId().equals(collectionId))
+        && catalog.versionsOf(collectionId).stream()
             .noneMatch(version -> catalog.activeByName(version.name()).isPresent());
   }
 

@@ -152,7 +152,7 @@ public record LostWrites(
         written.flatMap(unlessShown).ifPresent(value -> lost.put(name, value));
       }
       if (!lost.isEmpty()) {
-        transaction.writer(Principal.NODE).update(collection, docId, lost);
+        transaction.writer(Principal.NODE).forCopies().update(collection, docId, lost);
         transaction.commit();
       }
     }

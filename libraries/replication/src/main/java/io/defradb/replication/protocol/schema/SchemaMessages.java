@@ -12,12 +12,20 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes and decodes the JSON messages of the schema protocol. */
 final class SchemaMessages {
   static final String PROTOCOL = "/defradb-jvm/schema/1.0.0";
   static final int REQUEST_BYTES_MAX = 64 << 10;
-  static final int RESPONSE_BYTES_MAX = 4 << 20;
+  static final int RESPONSE_BYTES_MAX = 16 << 20;
+
+  /** The limit of the releases that do not ask for the compact form. */
+  private static final int PLAIN_RESPONSE_BYTES_MAX = 4 << 20;
+
+  private static final int DEFINITION_BYTES_MIN = 512;
+  private static final int KNOWN_MAX = 500;
+
   static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The errors that a response can report. */
@@ -30,22 +38,43 @@ final class SchemaMessages {
 
   private SchemaMessages() {}
 
-  static Bytes request(List<String> collections) {
+  /**
+   * A request for types.
+   *
+   * @param known the versions that the requester has with their predecessors; {@code null} if it
+   *     does not read the compact form
+   */
+  record Request(List<String> collections, @Nullable List<String> known) {}
+
+  static Bytes request(List<String> collections, List<String> known) {
     var json = new JsonWriter().beginObject().name("Collections").beginArray();
     collections.forEach(json::string);
+    json.endArray().name("Known").beginArray();
+    known.stream().limit(KNOWN_MAX).forEach(json::string);
     return limited(json.endArray().endObject(), REQUEST_BYTES_MAX);
   }
 
-  static List<String> readRequest(Bytes message) {
-    return texts(parse(message).path("Collections"));
+  static Request readRequest(Bytes message) {
+    JsonNode request = parse(message);
+    return new Request(
+        texts(request.path("Collections")),
+        request.has("Known") ? texts(request.path("Known")) : null);
   }
 
-  static Bytes response(SchemaOffer offer) {
+  static Bytes response(SchemaOffer offer, Request request) {
     var json = new JsonWriter().beginObject().name("Definitions");
-    offer.writeDefinitions(json);
+    List<String> known = request.known();
+    if (known != null) {
+      offer.without(Set.copyOf(known)).writeCompactDefinitions(json);
+    } else if (offer.versions().size() > PLAIN_RESPONSE_BYTES_MAX / DEFINITION_BYTES_MIN) {
+      throw tooLarge(PLAIN_RESPONSE_BYTES_MAX);
+    } else {
+      offer.writeDefinitions(json);
+    }
     json.name("Omitted").beginArray();
     offer.omitted().forEach(json::string);
-    return limited(json.endArray().endObject(), RESPONSE_BYTES_MAX);
+    return limited(
+        json.endArray().endObject(), known == null ? PLAIN_RESPONSE_BYTES_MAX : RESPONSE_BYTES_MAX);
   }
 
   static Bytes error(DefraException error) {
@@ -70,13 +99,18 @@ final class SchemaMessages {
 
   private static Bytes limited(JsonWriter json, int bytesMax) {
     if (json.length() > bytesMax) {
-      throw new DefraException(
-          ErrorCode.TOO_LARGE,
-          "the types do not fit into one message: name fewer collections",
-          "MaxBytes",
-          bytesMax);
+      throw tooLarge(bytesMax);
     }
     return Bytes.wrap(json.toBytes());
+  }
+
+  private static DefraException tooLarge(int bytesMax) {
+    return new DefraException(
+        ErrorCode.TOO_LARGE,
+        "the types do not fit into one message: name fewer collections"
+            + (bytesMax == PLAIN_RESPONSE_BYTES_MAX ? ", or upgrade the node that pulls them" : ""),
+        "MaxBytes",
+        bytesMax);
   }
 
   private static List<String> texts(JsonNode array) {

@@ -1,14 +1,16 @@
 package io.defradb.replication.protocol.schema;
 
+import io.defradb.db.Catalog;
 import io.defradb.db.Database;
+import io.defradb.db.Transaction;
 import io.defradb.ddl.SchemaImport;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.replication.protocol.rpc.SingleMessages;
+import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -21,18 +23,46 @@ public record SchemaPuller(Host host, Database database, Executor workers) {
    * and with the errors of streams and of {@link SchemaImport#apply}.
    */
   public CompletableFuture<SchemaImport.Result> pull(PeerId peer, SchemaImport.Request request) {
-    Bytes message = SchemaMessages.request(request.collections());
-    return host.open(peer, List.of(SchemaMessages.PROTOCOL))
+    return CompletableFuture.supplyAsync(
+            () -> SchemaMessages.request(request.collections(), database.read(SchemaPuller::known)),
+            workers)
         .thenCompose(
-            stream ->
-                SingleMessages.request(
-                    stream, message, SchemaMessages.RESPONSE_BYTES_MAX, SchemaMessages.TIMEOUT))
+            message ->
+                host.open(peer, List.of(SchemaMessages.PROTOCOL))
+                    .thenCompose(
+                        stream ->
+                            SingleMessages.request(
+                                stream,
+                                message,
+                                SchemaMessages.RESPONSE_BYTES_MAX,
+                                SchemaMessages.TIMEOUT)))
         .exceptionallyCompose(failure -> CompletableFuture.failedFuture(explained(failure, peer)))
         .thenApplyAsync(
             response ->
                 new SchemaImport(database).apply(SchemaMessages.readResponse(response), request),
             workers)
         .toCompletableFuture();
+  }
+
+  /**
+   * Returns the active versions with a complete history. An import needs all versions to keep a
+   * lens.
+   */
+  private static List<String> known(Transaction transaction) {
+    Catalog catalog = transaction.catalog();
+    return catalog.active().stream()
+        .filter(
+            type ->
+                catalog.versionsOf(type.collectionId()).stream()
+                    .allMatch(
+                        it ->
+                            it.transformJson() == null
+                                && !it.isLeftOver()
+                                && it.previousVersionId()
+                                    .map(id -> catalog.byVersionId(id).isPresent())
+                                    .orElse(true)))
+        .map(CollectionVersion::versionId)
+        .toList();
   }
 
   private static Throwable explained(Throwable failure, PeerId peer) {

@@ -144,12 +144,17 @@ final class KeyRevival {
                         || live.value(collection.indexOf(name)).equals(values.get(name)))) {
       transaction
           .writer(Principal.NODE)
+          .forCopies()
           .update(collection, live.docId(), increments); // another device was first
       return;
     }
-    DocId docId = transaction.writer(Principal.NODE).createCounting(collection, values, increments);
+    DocId docId =
+        transaction
+            .writer(Principal.NODE)
+            .forCopies()
+            .createCounting(collection, values, increments);
     if (!nulls.isEmpty()) {
-      transaction.writer(Principal.NODE).update(collection, docId, nulls);
+      transaction.writer(Principal.NODE).forCopies().update(collection, docId, nulls);
     }
   }
 

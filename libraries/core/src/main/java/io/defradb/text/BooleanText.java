@@ -1,4 +1,4 @@
-package io.defradb.cli.cell;
+package io.defradb.text;
 
 import java.util.Locale;
 import java.util.Set;
@@ -9,8 +9,8 @@ public final class BooleanText {
   private static final Set<String> TRUE =
       Set.of("TRUE", "WAHR", "VRAI", "VERDADERO", "VERDADEIRO", "VERO", "WAAR");
   private static final Set<String> FALSE = Set.of("FALSE", "FALSCH", "FAUX", "FALSO", "ONWAAR");
-  private static final Set<String> YES = Set.of("T", "YES", "Y", "1", "JA", "OUI");
-  private static final Set<String> NO = Set.of("F", "NO", "N", "0", "NEIN", "NON");
+  private static final Set<String> YES = Set.of("T", "YES", "Y", "ON", "1", "JA", "OUI");
+  private static final Set<String> NO = Set.of("F", "NO", "N", "OFF", "0", "NEIN", "NON");
 
   private BooleanText() {}
 

@@ -11,21 +11,40 @@ import io.defradb.fleet.mqtt.MqttIntake.Rejection;
 import io.defradb.mqtt.mapping.Message;
 import io.defradb.multiformats.Bytes;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /**
- * Keeps the newest rejected messages, and counts all in the account of writes, as part of a
- * transaction. The format is in {@code docs/formats/mqtt.md}. Not thread-safe.
+ * Keeps the newest messages of one kind for a retry, as part of a transaction. The format is in
+ * {@code docs/formats/mqtt.md}. Not thread-safe.
  */
-final class RejectedMessages {
+final class KeptMessages {
   static final int COUNT_MAX = 10_000;
   static final int PAYLOAD_BYTES_MAX = 64 << 10;
   private static final int BYTES_MAX = 16 << 20;
+  private static final int EXPIRED_AT_ONCE = 200;
   private static final int REASON_CHARS_MAX = 1000;
-  private static final byte[] TOTALS = {'t'};
-  private static final byte[] MESSAGES = {'r'};
+  private static final Duration INCOMPLETE_AGE_MAX = Duration.ofDays(7);
+
+  /** Each kind has limits of its own, so that incomplete messages displace no rejected message. */
+  enum Kind {
+    /** The message does not fit, and counts as lost in the account of writes. */
+    REJECTED('t', 'r'),
+    /** The message lacks paths that may be wrong in the rule. Its reason lists their fields. */
+    INCOMPLETE('j', 'i');
+
+    private final byte totals;
+    private final byte messages;
+
+    Kind(char totals, char messages) {
+      this.totals = (byte) totals;
+      this.messages = (byte) messages;
+    }
+  }
+
+  private final Kind kind;
 
   private final LocalState local;
   private final AccountStore account;
@@ -34,10 +53,11 @@ final class RejectedMessages {
   private long count;
   private long bytes;
 
-  RejectedMessages(Transaction transaction) {
+  KeptMessages(Transaction transaction, Kind kind) {
+    this.kind = kind;
     local = transaction.local();
     account = new AccountStore(transaction);
-    byte[] totals = local.get(Space.MQTT, TOTALS);
+    byte[] totals = local.get(Space.MQTT, new byte[] {kind.totals});
     if (totals != null) {
       var in = new ByteSource(totals);
       oldest = in.varint();
@@ -66,10 +86,24 @@ final class RejectedMessages {
     while (count > COUNT_MAX || bytes > BYTES_MAX) {
       remove(oldest++);
     }
+    new FieldTimes(local).begin(message.time());
+    if (kind == Kind.INCOMPLETE) {
+      return;
+    }
     if (account.count(Reason.MQTT_REJECTED, collection) == 0) {
       local.put(Space.MQTT, firstCountedKey(collection), new ByteSink().varint(newest).toBytes());
     }
     account.add(Reason.MQTT_REJECTED, collection, 1, List.of());
+  }
+
+  /** Deletes some old messages. Nobody looks after incomplete messages, so they must not stay. */
+  void expire(Instant now) {
+    for (Rejection kept : list(0, EXPIRED_AT_ONCE)) {
+      if (kept.time().plus(INCOMPLETE_AGE_MAX).isBefore(now)) {
+        oldest = kept.number();
+        remove(kept.number());
+      }
+    }
   }
 
   /** Replaces the reason of a kept message. */
@@ -91,7 +125,10 @@ final class RejectedMessages {
     remove(kept.number());
     long counted = account.count(Reason.MQTT_REJECTED, kept.collection());
     byte[] first = local.get(Space.MQTT, firstCountedKey(kept.collection()));
-    if (counted > 0 && first != null && kept.number() >= new ByteSource(first).varint()) {
+    if (kind == Kind.REJECTED
+        && counted > 0
+        && first != null
+        && kept.number() >= new ByteSource(first).varint()) {
       account.replace(Reason.MQTT_REJECTED, kept.collection(), counted - 1, List.of());
     }
   }
@@ -101,8 +138,10 @@ final class RejectedMessages {
   }
 
   List<Rejection> list(long after, int max) {
-    return local.list(Space.MQTT, MESSAGES, key(Math.max(after + 1, oldest)), max).stream()
-        .map(RejectedMessages::decode)
+    return local
+        .list(Space.MQTT, new byte[] {kind.messages}, key(Math.max(after + 1, oldest)), max)
+        .stream()
+        .map(KeptMessages::decode)
         .toList();
   }
 
@@ -132,7 +171,7 @@ final class RejectedMessages {
 
   private static Rejection decode(LocalState.Entry entry) {
     var in = new ByteSource(entry.value());
-    long number = ByteBuffer.wrap(entry.key()).getLong(MESSAGES.length);
+    long number = ByteBuffer.wrap(entry.key()).getLong(1);
     return new Rejection(
         number,
         Instant.EPOCH.plus(in.varint(), ChronoUnit.MICROS),
@@ -148,11 +187,11 @@ final class RejectedMessages {
     bytes += moreBytes;
     local.put(
         Space.MQTT,
-        TOTALS,
+        new byte[] {kind.totals},
         new ByteSink().varint(oldest).varint(newest).varint(count).varint(bytes).toBytes());
   }
 
-  private static byte[] key(long number) {
-    return ByteBuffer.allocate(MESSAGES.length + Long.BYTES).put(MESSAGES).putLong(number).array();
+  private byte[] key(long number) {
+    return ByteBuffer.allocate(1 + Long.BYTES).put(kind.messages).putLong(number).array();
   }
 }

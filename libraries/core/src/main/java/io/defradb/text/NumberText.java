@@ -1,4 +1,4 @@
-package io.defradb.cli.cell;
+package io.defradb.text;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,0 +1,59 @@
+package io.defradb.cli.rows;
+
+import io.defradb.text.DateText;
+import io.defradb.text.NumberText;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Recognizes the files of {@code COPY TO}, {@code mysql --batch} and similar programs by the way in
+ * which they write null.
+ */
+final class DatabaseNulls {
+  private static final Pattern BETWEEN_TABS =
+      Pattern.compile("(?m)\t(\\\\N|NULL)(?:\t|$)|^(\\\\N|NULL)\t");
+  private static final List<String> WORDS = List.of("\\N", "NULL");
+
+  private DatabaseNulls() {}
+
+  /** Returns whether cells have tabs between them, backslash sequences and no quotes. */
+  static boolean hasEscapes(String sample, CsvOptions options) {
+    return !options.isVerbatim()
+        && Objects.requireNonNullElse(options.delimiter(), '\t') == '\t'
+        && WORDS.containsAll(options.nulls())
+        && (BETWEEN_TABS.matcher(sample).find()
+            || (options.nulls().contains("\\N") && sample.contains("\t")));
+  }
+
+  /** Returns the string that means null in a file with escapes. */
+  static Set<String> withEscapes(String sample, CsvOptions options) {
+    return !options.nulls().isEmpty()
+        ? options.nulls()
+        : Set.of(Pattern.compile("(?m)(^|\t)\\\\N(\t|$)").matcher(sample).find() ? "\\N" : "NULL");
+  }
+
+  /** Returns the words for null that stand without quotes in a column of numbers or dates. */
+  static Set<String> amongValues(CsvSample sample) {
+    Map<Integer, Set<String>> words = new HashMap<>();
+    Set<Integer> typed = new HashSet<>();
+    for (CsvLine line : sample.rows()) {
+      for (int i = 0; i < line.cells().size(); i++) {
+        String cell = line.cells().get(i);
+        if (WORDS.contains(cell) && !line.quoted().get(i)) {
+          words.computeIfAbsent(i, column -> new HashSet<>()).add(cell);
+        } else if (NumberText.isNumber(cell) || DateText.parse(cell) != null) {
+          typed.add(i);
+        }
+      }
+    }
+    return typed.stream()
+        .flatMap(it -> words.getOrDefault(it, Set.of()).stream())
+        .collect(Collectors.toSet());
+  }
+}

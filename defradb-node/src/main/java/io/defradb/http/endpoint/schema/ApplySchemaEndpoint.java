@@ -1,0 +1,54 @@
+package io.defradb.http.endpoint.schema;
+
+import io.defradb.acp.NodeAccess.Permission;
+import io.defradb.db.Database;
+import io.defradb.db.Transaction;
+import io.defradb.ddl.SchemaFile;
+import io.defradb.document.JsonWriter;
+import io.defradb.http.Endpoint;
+import io.defradb.http.HttpCall;
+import io.defradb.http.Method;
+import io.defradb.http.Operation;
+import io.defradb.http.Response;
+import io.defradb.json.JsonShape;
+
+/**
+ * The HTTP endpoint {@code POST /api/v0/schema/apply}, which makes the node's types equal to an SDL
+ * text, or only shows the steps.
+ */
+record ApplySchemaEndpoint(Database database) implements Endpoint {
+  @Override
+  public Operation operation() {
+    return Operation.guarded(
+            Permission.SCHEMA_CHANGE,
+            Method.POST,
+            "/schema/apply",
+            "apply_schema",
+            SchemaEndpoints.TAG,
+            "Make the types equal to those of an SDL text")
+        .query("dryRun", "Try the steps, and change nothing", "{\"type\":\"boolean\"}")
+        .textBody(SchemaEndpoints.TEXT_SCHEMA)
+        .answers(JsonShape.of("plan").texts("steps").texts("undeclared").schema())
+        .codedErrors();
+  }
+
+  @Override
+  public Response handle(HttpCall call) {
+    String sdl = call.bodyText();
+    if (!call.queryFlag("dryRun")) {
+      return call.transact(
+          false, transaction -> response(new SchemaFile(transaction, sdl).apply()));
+    }
+    try (Transaction discarded = database.begin(false)) {
+      return response(new SchemaFile(discarded, sdl).apply());
+    }
+  }
+
+  private static Response response(SchemaFile.Differences differences) {
+    var json = new JsonWriter().beginObject().name("steps").beginArray();
+    differences.steps().forEach(json::string);
+    json.endArray().name("undeclared").beginArray();
+    differences.undeclared().forEach(json::string);
+    return Response.json(json.endArray().endObject());
+  }
+}

@@ -1,0 +1,97 @@
+package io.defradb.node.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The files that databases write by default give a new collection the types of their columns. */
+@Tag("slow")
+class DatabaseFilesTest {
+  private static FileCommands files;
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws IOException {
+    files = new FileCommands(folder);
+  }
+
+  @AfterAll
+  static void stop() {
+    files.close();
+  }
+
+  /** The files are the output of PostgreSQL's COPY TO with a header, as CSV and as text. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "id,paid,at,raw,ns,tags,doc,note\n1,t,2026-01-31 12:00:00+00,\\x00ff,\"{1,2}\",\"{a,\"\"b c\"\"}\",\"{\"\"k\"\": 1}\",\"\"\"Hi\"\"\nC:\\new\"\n2,f,,,{},{},{},\"\"\n",
+        "id\tpaid\tat\traw\tns\ttags\tdoc\tnote\n1\tt\t2026-01-31 12:00:00+00\t\\\\x00ff\t{1,2}\t{a,\"b c\"}\t{\"k\": 1}\t\"Hi\"\\nC:\\\\new\n2\tf\t\\N\t\\N\t{}\t{}\t{}\t\n"
+      })
+  void givenAFileOfPostgres_thenEachColumnHasItsType(String file) throws IOException {
+    String name = files.newName();
+
+    files.load(name, file, "--create --key id").ok();
+
+    assertThat(files.documents(name, "id paid at raw ns tags doc note"))
+        .containsExactly(
+            "{'at':'2026-01-31T12:00:00Z','doc':{'k':1},'id':1,'note':'\\'Hi\\'\\nC:\\\\new','ns':[1,2],'paid':true,'raw':'00ff','tags':['a','b c']}",
+            "{'at':null,'doc':{},'id':2,'note':'','ns':[],'paid':false,'raw':null,'tags':[]}");
+  }
+
+  /** The files are in the forms of mysql --batch, MySQL Workbench, and sqlite3 -header. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "id\tn\tat\tname\n1\t5\t2026-01-31 12:00:00\tAnn\n2\tNULL\tNULL\tNULL\n",
+        "id,n,at,name\n1,5,\"2026-01-31 12:00:00\",Ann\n2,NULL,NULL,NULL\n",
+        "id|n|at|name\n1|5|2026-01-31 12:00:00|Ann\n2|||\n"
+      })
+  void givenAFileWithNulls_thenTheyDoNotMakeItsColumnsStrings(String file) throws IOException {
+    String name = files.newName();
+
+    files.load(name, file, "--create --key id").ok();
+
+    assertThat(files.documents(name, "id n at name"))
+        .containsExactly(
+            "{'at':'2026-01-31T12:00:00Z','id':1,'n':5,'name':'Ann'}",
+            "{'at':null,'id':2,'n':null,'name':null}");
+  }
+
+  @Test
+  void givenTextThatOnlyResemblesTheseForms_thenItStaysText() throws IOException {
+    String name = files.newName();
+
+    files.load(name, "id,sex,name,guid\n1,f,NULL,{a1}\n2,m,Ann,{b2}\n", "--create --key id").ok();
+
+    assertThat(files.documents(name, "sex name guid"))
+        .containsExactly(
+            "{'guid':'{a1}','name':'NULL','sex':'f'}", "{'guid':'{b2}','name':'Ann','sex':'m'}");
+  }
+
+  @Test
+  void givenACreatedTypeWithAKey_whenARowIsDeletedTwice_thenItReturnsEachTime() throws IOException {
+    String name = files.newName();
+    files.load(name, "list,track\n1,7\n", "--create --key list,track").ok();
+    String export = files.export(name, "--format csv");
+
+    for (int i = 0; i < 2; i++) {
+      files
+          .cli
+          .run(
+              FileCommands.utf8("mutation { delete_" + name + " { track } }"),
+              "client query --fail -")
+          .ok();
+      files.load(name, export, "--upsert").ok();
+      files.load(name, export, "--upsert").ok();
+
+      assertThat(files.documents(name, "track")).containsExactly("{'track':7}");
+    }
+  }
+}
