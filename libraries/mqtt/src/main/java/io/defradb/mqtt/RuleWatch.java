@@ -68,24 +68,6 @@ final class RuleWatch {
     long timeFaults;
   }
 
-  /**
-   * Returns the missing fields of a message that a wrong path would explain: no message of the rule
-   * has had them, or all earlier messages of the topic have.
-   */
-  synchronized Set<String> suspects(TopicRule rule, String topic, Set<String> missing) {
-    Tally tally = rules.get(rule);
-    Topic stream = streams.get(new Source(rule, topic));
-    Set<String> suspects = new TreeSet<>(missing);
-    suspects.removeIf(
-        field -> {
-          Presence presence = stream == null ? null : stream.fields.get(field);
-          return tally != null
-              && !tally.unseen.contains(field)
-              && (presence == null || presence.longestGap > 0);
-        });
-    return suspects;
-  }
-
   /** Notes the readings of a new message, unless an earlier attempt has noted them. */
   synchronized void note(Message message, List<Reading> readings) {
     Map<TopicRule, Set<String>> missing = new LinkedHashMap<>();

@@ -1,8 +1,13 @@
 package io.defradb.mqtt;
 
+import io.defradb.acp.Principal;
+import io.defradb.db.DocumentCursor;
+import io.defradb.db.StoredDocument;
+import io.defradb.db.Transaction;
 import io.defradb.db.ingest.IngestException;
 import io.defradb.db.ingest.IngestResult;
 import io.defradb.db.ingest.IngestTransaction;
+import io.defradb.document.DateTimes;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -14,6 +19,8 @@ import io.defradb.mqtt.mapping.MessageMapper;
 import io.defradb.mqtt.mapping.Reading;
 import io.defradb.mqtt.wire.BrokerConnection;
 import io.defradb.mqtt.wire.Packet;
+import io.defradb.schema.CollectionVersion;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -24,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +43,15 @@ final class WriteAttempt {
   private static final String NEWER_VALUES = "the document of its key may have newer values";
   private static final String DOUBTFUL =
       "the broker may have delivered the message before: discard it, or retry if it is missing";
+
+  /** Stands among the missing fields of a message if a reading has got no document. */
+  private static final String WITHOUT_DOCUMENT = "-";
+
+  /**
+   * A stored time that is further in the future comes from a wrong clock, and holds back no
+   * message.
+   */
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(2);
 
   /** After this number of failed attempts, all readings of a message count as unfit. */
   private static final int MISFITS_MAX = 20;
@@ -68,7 +85,9 @@ final class WriteAttempt {
     DOUBTFUL,
     RETRY,
     /** The retry of a message whose documents lack the values of wrong paths. */
-    COMPLETION
+    COMPLETION,
+    /** The retry of a message that wrong paths have left without a document. */
+    FIRST_DOCUMENT
   }
 
   /**
@@ -142,16 +161,18 @@ final class WriteAttempt {
     Map<String, Set<String>> suspects = new TreeMap<>();
     for (Reading reading : readings) {
       if (!(reading instanceof Reading.Unfit) && !reading.missing().isEmpty()) {
-        suspects
-            .computeIfAbsent(reading.rule().collection(), any -> new TreeSet<>())
-            .addAll(watch.suspects(reading.rule(), message.topic(), reading.missing()));
+        Set<String> fields =
+            suspects.computeIfAbsent(reading.rule().collection(), any -> new TreeSet<>());
+        fields.addAll(reading.missing());
+        if (reading instanceof Reading.Empty) {
+          fields.add(WITHOUT_DOCUMENT);
+        }
       }
     }
     watch.note(message, readings);
     suspects.forEach(
         (collection, fields) -> {
-          if (!fields.isEmpty()
-              && !result.reasons.containsKey(collection)
+          if (!result.reasons.containsKey(collection)
               && packet.size() <= KeptMessages.PAYLOAD_BYTES_MAX) {
             kept(Kind.INCOMPLETE).add(message, packet.size(), collection, String.join(",", fields));
           }
@@ -178,7 +199,16 @@ final class WriteAttempt {
         return null;
       }
       kept(Kind.INCOMPLETE).resolve(old);
-      return store(message, readings, isOwn, Occasion.COMPLETION, misfits).count == Count.STORED
+      return store(
+                      message,
+                      readings,
+                      isOwn,
+                      lacking.contains(WITHOUT_DOCUMENT)
+                          ? Occasion.FIRST_DOCUMENT
+                          : Occasion.COMPLETION,
+                      misfits)
+                  .count
+              == Count.STORED
           ? Count.STORED
           : null;
     }
@@ -262,13 +292,31 @@ final class WriteAttempt {
 
   private Count store(int position, Reading.Values reading, Instant received, Occasion occasion) {
     boolean isState = reading.rule().isUpdating();
-    boolean isOld = occasion == Occasion.RETRY || occasion == Occasion.COMPLETION;
+    boolean isCompleting = occasion == Occasion.COMPLETION || occasion == Occasion.FIRST_DOCUMENT;
+    boolean isOld = occasion == Occasion.RETRY || isCompleting;
+    boolean isFilling =
+        isState
+            && occasion == Occasion.RETAINED
+            && ingest
+                .transaction()
+                .catalog()
+                .requireByName(reading.rule().collection())
+                .identity()
+                .hasKey();
     boolean isUpdating =
         isState
-            ? occasion == Occasion.NEW || (isOld && times.covers(received))
-            : occasion == Occasion.COMPLETION;
+            ? occasion == Occasion.NEW || isFilling || (isOld && times.covers(received))
+            : isCompleting;
     Map<String, Value> values =
         isState && isOld ? times.withoutNewer(reading, received) : reading.values();
+    if (isFilling || !reading.rule().newest().isEmpty()) {
+      Map<String, Value> stored = stored(reading);
+      if (isOutdated(reading, stored, received)) {
+        return Count.REPEATED;
+      }
+      values = new LinkedHashMap<>(values);
+      values.keySet().removeIf(name -> isFilling && stored.containsKey(name));
+    }
     if (values.isEmpty() && !reading.values().isEmpty()) {
       return Count.REPEATED;
     }
@@ -288,10 +336,44 @@ final class WriteAttempt {
                   ? NEWER_VALUES
                   : "another message has had the same key: add a field to the key, or `update: true` to the rule"));
     }
+    if (status == IngestResult.Status.CREATED && occasion == Occasion.COMPLETION && !isState) {
+      throw new MisfitException(
+          position,
+          new DefraException(
+              ErrorCode.INVALID_VALUE, "the reading has a document under its former key"));
+    }
     if (isState) {
       times.note(reading, values.keySet(), received);
     }
     return status == IngestResult.Status.UNCHANGED ? Count.REPEATED : Count.STORED;
+  }
+
+  /** Returns the stored values of a reading's fields, without nulls. */
+  private Map<String, Value> stored(Reading.Values reading) {
+    Transaction transaction = ingest.transaction();
+    CollectionVersion type = transaction.catalog().requireByName(reading.rule().collection());
+    Map<String, Value> values = new LinkedHashMap<>();
+    try (DocumentCursor found = transaction.documents(Principal.NODE).byKey(type, reading.key())) {
+      for (StoredDocument next = found.next(); next != null; next = found.next()) {
+        StoredDocument document = next;
+        Function<String, Value> valueOf = name -> document.value(type.indexOf(name));
+        if (reading.key().entrySet().stream()
+            .allMatch(it -> it.getValue().equals(valueOf.apply(it.getKey())))) {
+          reading.values().keySet().forEach(name -> values.put(name, valueOf.apply(name)));
+        }
+      }
+    }
+    values.values().removeIf(Value::isNull);
+    return values;
+  }
+
+  private static boolean isOutdated(
+      Reading.Values reading, Map<String, Value> stored, Instant received) {
+    String field = reading.rule().newest();
+    return stored.get(field) instanceof Value.Text last
+        && reading.values().get(field) instanceof Value.Text stated
+        && DateTimes.instant(stated.value()).isBefore(DateTimes.instant(last.value()))
+        && DateTimes.instant(last.value()).isBefore(received.plus(CLOCK_TOLERANCE));
   }
 
   private KeptMessages kept(Kind kind) {

@@ -32,6 +32,8 @@ class RulesTest {
       new Site(
           "type History { id: String @generated  device: String  at: DateTime  v: Float  w: Float }"
               + " type Latest { device: String @key  v: Float  w: Float }"
+              + " type Last { device: String @key  at: DateTime  v: Float }"
+              + " type Pair @key(fields: [\"device\", \"at\"]) { device: String  at: DateTime  v: Float  w: Float }"
               + " type Keyed @key(fields: [\"device\", \"at\"]) { device: String  at: DateTime  v: Float }");
   private final MessageWriter writer = new MessageWriter(site.database(), Principal.ANONYMOUS);
   private Instant now = Instant.parse("2026-07-01T12:00:00Z");
@@ -45,10 +47,14 @@ class RulesTest {
   }
 
   private Count receive(String topic, String payload) {
+    return receive(topic, payload, false);
+  }
+
+  private Count receive(String topic, String payload, boolean isRetained) {
     Bytes bytes = Bytes.utf8(payload.replace('\'', '"'));
     now = now.plusSeconds(10);
     List<Count> results = new ArrayList<>();
-    var packet = new Packet.Publish(topic, 0, 0, false, false, bytes, bytes.length());
+    var packet = new Packet.Publish(topic, 0, 0, false, isRetained, bytes, bytes.length());
     writer.write(
         source,
         new ArrayList<>(List.of(new Write.Received(packet, new Message(topic, bytes, now)))),
@@ -65,6 +71,50 @@ class RulesTest {
     assertThat(receive("m/a", payload)).isEqualTo(Count.IGNORED);
     assertThat(site.values("History", "v")).isEmpty();
     assertThat(site.account()).isEmpty();
+  }
+
+  @Test
+  void givenAnOldAndANewPath_whenTheRuleGetsBoth_thenEveryTopicIsFilledIn() {
+    rules(HISTORY);
+    receive("m/old", "{'v':1,'w':1}");
+    receive("m/new", "{'v':2,'W':2}");
+
+    rules(HISTORY.replace("w: w", "w: [w, W]"));
+    receive("m/old", "{'v':3,'w':3}");
+
+    assertThat(site.values("History", "w")).containsExactlyInAnyOrder("[1]", "[2]", "[3]");
+  }
+
+  @Test
+  void givenACorrectedPathAndZone_whenTheKeyChanges_thenNoReadingIsDoubled() {
+    String rule =
+        "{topic: m/+device, collection: Pair, fields: {at: t, v: v, w: %s}, timeZone: '%s'}";
+    rules(rule.formatted("W", "UTC"));
+    receive("m/a", "{'t':'2026-07-01 13:00:00','v':1,'w':1}");
+
+    rules(rule.formatted("w", "+01:00"));
+
+    assertThat(site.values("Pair", "v")).hasSize(1);
+  }
+
+  @Test
+  void givenRetainedMessagesOfOneRow_thenTheyFillOnlyItsEmptyFields() {
+    rules(LATEST);
+    receive("m/a", "{'v':1}", true);
+    receive("m/a", "{'v':0,'w':2}", true);
+
+    assertThat(site.values("Latest", "v")).containsExactly("[1]");
+    assertThat(site.values("Latest", "w")).containsExactly("[2]");
+  }
+
+  @Test
+  void givenABufferedReading_whenTheRuleNamesItsTime_thenTheNewerStateStays() {
+    rules("{topic: m/+device, collection: Last, fields: [at, v], update: true, newest: at}");
+    receive("m/a", "{'at':'2036-01-01T00:00:00Z','v':0}");
+    receive("m/a", "{'at':'2026-07-01T12:00:00Z','v':100}");
+    receive("m/a", "{'at':'2026-07-01T11:50:00Z','v':5}");
+
+    assertThat(site.values("Last", "v")).containsExactly("[100]");
   }
 
   @Test

@@ -25,6 +25,9 @@ public final class MqttSourceJson {
       if (!rule.each().isEmpty()) {
         node.put("each", rule.each());
       }
+      if (!rule.newest().isEmpty()) {
+        node.put("newest", rule.newest());
+      }
     }
   }
 
@@ -49,7 +52,8 @@ public final class MqttSourceJson {
         json.path("timeZone").asText(),
         json.path("epoch").asText(),
         json.path("update").asBoolean(),
-        json.path("each").asText());
+        json.path("each").asText(),
+        json.path("newest").asText());
   }
 
   private static Map<String, String> strings(JsonNode object) {

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  * @param epoch the unit of times that are numbers, one of {@link #EPOCH_UNITS}
  * @param isUpdating whether a message may change the document of its key
  * @param each the path of an array whose items are the readings
+ * @param newest the field with the time that decides whether a message is newer than the document
  */
 public record TopicRule(
     String topic,
@@ -39,7 +40,11 @@ public record TopicRule(
     String timeZone,
     String epoch,
     boolean isUpdating,
-    String each) {
+    String each,
+    String newest) {
+  /** Stands between the paths of a field that has several, of which the first present counts. */
+  public static final String OR = " or ";
+
   /** The units of times that are numbers. Each is a thousandth of the previous unit. */
   public static final List<String> EPOCH_UNITS =
       List.of("seconds", "milliseconds", "microseconds", "nanoseconds");
@@ -64,7 +69,7 @@ public record TopicRule(
     Map<String, String> values = new TreeMap<>(constants);
     values.replaceAll((field, text) -> placeholders.apply(text));
     return new TopicRule(
-        filter, collection, value, fields, values, time, timeZone, epoch, isUpdating, each);
+        filter, collection, value, fields, values, time, timeZone, epoch, isUpdating, each, newest);
   }
 
   private static String wildcards(String filter) {
@@ -98,6 +103,10 @@ public record TopicRule(
     }
     if (!time.isEmpty() && kinds.get(time) != FieldKind.DATE_TIME) {
       throw invalid("the time of receipt needs a DateTime field, but " + time + " is none");
+    }
+    if (!newest.isEmpty()
+        && !(isUpdating && identity.hasKey() && kinds.get(newest) == FieldKind.DATE_TIME)) {
+      throw invalid("newest needs `update: true`, a type with a @key, and a DateTime field");
     }
     checkKey(identity, ofTopic, named);
   }

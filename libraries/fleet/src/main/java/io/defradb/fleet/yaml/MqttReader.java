@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /** Reads {@code mqtt} of a fleet's file, and the file of a single node, which has the same keys. */
 public final class MqttReader {
@@ -181,7 +182,8 @@ public final class MqttReader {
         "time",
         "timeZone",
         "epoch",
-        "update");
+        "update",
+        "newest");
     String topic = entry.get("topic").text();
     entry.get("topic").check(() -> TopicFilter.parse(topic));
     boolean isIgnored = isOn(entry, "ignore");
@@ -214,7 +216,8 @@ public final class MqttReader {
         zone,
         entry.has("epoch") ? entry.get("epoch").oneOf("unit", TopicRule.EPOCH_UNITS) : "",
         isOn(entry, "update"),
-        optional(entry, "each"));
+        optional(entry, "each"),
+        optional(entry, "newest"));
   }
 
   private static Map<String, String> fields(YamlValue value) {
@@ -222,7 +225,17 @@ public final class MqttReader {
     if (value.entries() == null) {
       value.list().forEach(name -> paths.put(name.text(), name.text()));
     } else {
-      value.map().forEach((name, path) -> paths.put(name, path.text()));
+      value
+          .map()
+          .forEach(
+              (name, path) ->
+                  paths.put(
+                      name,
+                      path.items() == null
+                          ? path.text()
+                          : path.list().stream()
+                              .map(YamlValue::text)
+                              .collect(Collectors.joining(TopicRule.OR))));
     }
     if (paths.isEmpty()) {
       throw value.error("fields needs a value");

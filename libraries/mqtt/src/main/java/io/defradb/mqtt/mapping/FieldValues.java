@@ -40,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 record FieldValues(TopicRule rule, Instant received) {
   private static final Set<String> NO_VALUE =
       Set.of("", "nan", "-nan", "null", "none", "unavailable", "unknown", "n/a");
+  private static final Map<String, Boolean> CONNECTION = Map.of("online", true, "offline", false);
   private static final int NO_VALUE_BYTES_MAX = 16;
   private static final Pattern PLAIN_NUMBER =
       Pattern.compile("[-+]?\\d+(\\.\\d+)?([eE][-+]?\\d+)?");
@@ -113,6 +114,7 @@ record FieldValues(TopicRule rule, Instant received) {
       case DECIMAL -> number(field, kind, bare);
       case BOOLEAN ->
           Optional.ofNullable(BooleanText.parse(bare))
+              .or(() -> Optional.ofNullable(CONNECTION.get(bare.toLowerCase(Locale.ROOT))))
               .orElseThrow(
                   () ->
                       invalid("the value is neither true nor false, such as ON or 0", field, text));
@@ -128,7 +130,7 @@ record FieldValues(TopicRule rule, Instant received) {
     NumberText number = point != null ? point : comma;
     if (number == null || text.endsWith("-") || text.endsWith(")")) {
       throw invalid(
-          "the value is not a number: store it in a String field, or correct the path",
+          "the value is not a number: store it in a String or JSON field, or correct the path",
           field,
           text);
     }

@@ -181,7 +181,12 @@ final class TopicMapping {
   private Value ofKey(String name, @Nullable Value value) {
     if (value == null || value.isNull()) {
       throw new DefraException(
-          ErrorCode.INVALID_VALUE, "the message lacks a field of the key", "Field", name);
+          ErrorCode.INVALID_VALUE,
+          "the message lacks a field of the key",
+          "Field",
+          name,
+          "Path",
+          rule.fields().getOrDefault(name, name));
     }
     return kind(name) == FieldKind.DATE_TIME && value instanceof Value.Text time
         ? new Value.Text(DateTimes.instant(time.value()).toString())
@@ -205,9 +210,15 @@ final class TopicMapping {
     rule.fields()
         .forEach(
             (name, path) -> {
-              PayloadPath.visit(
-                  rule.each().isEmpty() ? null : payload, path, input -> inputs.put(name, input));
-              PayloadPath.visit(item, path, input -> inputs.put(name, input));
+              for (String each : path.split(TopicRule.OR, -1)) {
+                if (!inputs.containsKey(name)) {
+                  PayloadPath.visit(
+                      rule.each().isEmpty() ? null : payload,
+                      each,
+                      input -> inputs.put(name, input));
+                  PayloadPath.visit(item, each, input -> inputs.put(name, input));
+                }
+              }
               if (!inputs.containsKey(name)) {
                 missing.add(name);
               }
