@@ -50,6 +50,15 @@ public final class DatabaseText {
     return null;
   }
 
+  /** Returns whether a text ends with a backslash that escapes the delimiter after it. */
+  public static boolean isContinued(String text) {
+    int start = text.length();
+    while (start > 0 && text.charAt(start - 1) == '\\') {
+      start--;
+    }
+    return (text.length() - start) % 2 == 1;
+  }
+
   /** Replaces the backslash sequences of a file with tabs, such as that for a line break. */
   public static String unescape(String cell) {
     return cell.indexOf('\\') < 0

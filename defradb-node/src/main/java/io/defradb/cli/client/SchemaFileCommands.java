@@ -71,7 +71,9 @@ final class SchemaFileCommands {
                 sdl));
     PrintStream out = console.out();
     boolean hasSteps = !plan.path("steps").isEmpty();
-    out.println(hasSteps ? "Plan:" : "No changes: the declared types are equal to the node's.");
+    if (hasSteps || plan.path("undeclared").isEmpty()) {
+      out.println(hasSteps ? "Plan:" : "No changes: the declared types are equal to the node's.");
+    }
     plan.path("steps").forEach(step -> out.println("  " + ControlCharacters.escape(step.asText())));
     plan.path("undeclared")
         .forEach(
@@ -90,6 +92,18 @@ final class SchemaFileCommands {
         node.send("POST", "/schema/apply", Map.of(), sdl);
       }
       out.println("Applied.");
+      if (plan.path("steps").toString().contains("Add the type ") && hasReplicators(node)) {
+        out.println(
+            "A replicator sends only the types that it was given. To send a new type, pull it on the peer, and run `p2p replicator set` again.");
+      }
+    }
+  }
+
+  private static boolean hasReplicators(NodeCall node) throws IOException {
+    try {
+      return !NodeCall.parse(node.get("/p2p/replicators", Map.of())).isEmpty();
+    } catch (CommandException withoutNetwork) {
+      return false;
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,9 @@ public final class FileSurvey {
    * Whether the file is JSON with an {@code _id}, as a plain export of this program can be, too.
    */
   private boolean seemsMongo;
+
+  /** The columns of {@code --rename} that the file has. */
+  private final Set<String> seen = new HashSet<>();
 
   private boolean isCsv;
   private @Nullable String firstProblem;
@@ -225,6 +229,7 @@ public final class FileSurvey {
             "the file has no column for the key %s: give --rename COLUMN=%s".formatted(name, name));
       }
     }
+    reportUnusedNames(target);
     var result = new Result(this, target, readers);
     if (isMongo && !result.keepsMongoTypes()) {
       notes.print(
@@ -255,6 +260,20 @@ public final class FileSurvey {
               + "of pandas, write it with to_json(orient=\"records\").");
     }
     return result;
+  }
+
+  /** A list of names can serve files with different columns, unless nothing is left to import. */
+  private void reportUnusedNames(Target target) {
+    Set<String> absent = new TreeSet<>(choices.renamed().keySet());
+    absent.removeAll(seen);
+    if (!absent.isEmpty() && readableRows > 0) {
+      String text =
+          "the file has no column %s, which --rename names".formatted(String.join(" or ", absent));
+      if (target.key().containsAll(columnsByField.keySet())) {
+        throw new CommandException(text);
+      }
+      notes.print("Warning: " + text + ".");
+    }
   }
 
   private void reportRenamed() {
@@ -321,6 +340,9 @@ public final class FileSurvey {
   /** Returns the survey of a column; {@code null} if it is ignored or has no field. */
   private @Nullable ColumnSurvey column(String name) {
     ColumnSurvey known = columns.get(name);
+    if (known == null && choices.renamed().containsKey(name.replace(",", ""))) {
+      seen.add(name.replace(",", ""));
+    }
     if (known != null || choices.isIgnored(name) || unknown.contains(name)) {
       return known;
     }

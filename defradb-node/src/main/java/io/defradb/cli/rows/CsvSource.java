@@ -201,6 +201,14 @@ public final class CsvSource implements RowSource {
           ? null
           : new Cell(DatabaseText.unescape(written), false);
     }
+    if (layout.delimiter() == '\t'
+        && !options.isVerbatim()
+        && !DatabaseText.unescape(written).equals(written)
+        && notes.isNew("escapes")) {
+      notes.print(
+          "Warning: backslashes are read as text, as in line %s. If a database has written the file, give --null '\\N'."
+              .formatted(line.number()));
+    }
     boolean isQuoted = line.quoted().get(index);
     String cell = isQuoted || options.isVerbatim() ? written : written.strip();
     if (cell.length() < written.length() && notes.isNew("blanks")) {
@@ -323,7 +331,30 @@ public final class CsvSource implements RowSource {
       parser = CsvLine.parser(rest, layout.delimiter(), options.quote(), layout.skip()).iterator();
     }
 
+    /** MySQL's INTO OUTFILE writes a backslash before a tab or a line break within a cell. */
     @Nullable CsvLine next() {
+      CsvLine first = nextOfFile();
+      if (first == null || !hasEscapes) {
+        return first;
+      }
+      List<String> cells = new ArrayList<>();
+      var cell = new StringBuilder();
+      for (CsvLine line = first; line != null; line = cell.isEmpty() ? null : nextOfFile()) {
+        List<String> parts = line.cells().isEmpty() ? List.of("") : line.cells();
+        for (int i = 0; i < parts.size(); i++) {
+          cell.append(parts.get(i));
+          if (DatabaseText.isContinued(parts.get(i))) {
+            cell.append(i + 1 < parts.size() ? 't' : 'n');
+          } else {
+            cells.add(cell.toString());
+            cell.setLength(0);
+          }
+        }
+      }
+      return new CsvLine(first.number(), cells, first.quoted());
+    }
+
+    private @Nullable CsvLine nextOfFile() {
       try {
         if (!parser.hasNext()) {
           return null;

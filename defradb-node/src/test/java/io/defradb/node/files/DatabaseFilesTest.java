@@ -65,6 +65,32 @@ class DatabaseFilesTest {
   }
 
   @Test
+  void givenAFileOfIntoOutfile_thenEscapedTabsAndLineBreaksStayInTheirCells() throws IOException {
+    String name = files.newName();
+
+    files
+        .load(
+            name,
+            "1\t5\tone\\\n\\\ntwo\\\t2\n2\t\\N\tC:\\\\\n",
+            "--create --key id --columns id,n,note")
+        .ok();
+
+    assertThat(files.documents(name, "id n note"))
+        .containsExactly(
+            "{'id':1,'n':5,'note':'one\\n\\ntwo\\t2'}", "{'id':2,'n':null,'note':'C:\\\\'}");
+  }
+
+  @Test
+  void givenARenamedColumnThatTheFileLacks_whenOnlyTheKeyIsLeft_thenTheImportFails()
+      throws IOException {
+    String name = files.newName();
+    files.load(name, "id,buyer\n1,Ann\n", "--create --key id").ok();
+
+    assertThat(files.load(name, "id\n1\n", "--upsert --rename customer=buyer").err())
+        .contains("no column customer, which --rename names");
+  }
+
+  @Test
   void givenTextThatOnlyResemblesTheseForms_thenItStaysText() throws IOException {
     String name = files.newName();
 

@@ -44,6 +44,22 @@ class LinksTest {
   }
 
   @Test
+  void givenAKeyInAFilterOfDocIds_thenTheErrorShowsTheFilterByTheKey() {
+    create("Album", "{'title':'a','artist':7}");
+
+    for (String condition : List.of("_eq: 7", "_ne: \"7\"", "_in: [\"7\"]")) {
+      assertThatThrownBy(
+              () ->
+                  node.execute(
+                      "mutation { delete_Album(filter: {artist_id: {"
+                          + condition
+                          + "}}) { title } }"))
+          .hasMessageContaining("as in {artist: {id: {");
+    }
+    assertThat(node.state().get("Album")).hasSize(1);
+  }
+
+  @Test
   void givenADocumentOfAnotherType_whenLinked_thenEveryRouteRejectsIt() {
     DocId album = create("Album", "{'title':'a'}");
     String link = "{\"artist_id\":\"" + shelf + "\"}";

@@ -64,7 +64,10 @@ record CreateDocumentsEndpoint() implements Endpoint {
             EXCLUSIVE,
             "Conflict with concurrent transactions that also give this flag for the collection",
             Operations.FLAG)
-        .query(RETURN_IDS, "Return the DocIDs in the order of the input", Operations.FLAG)
+        .query(
+            RETURN_IDS,
+            "Return the DocIDs in the order of the input. Generated clients send it by default, because the body is empty without the parameter",
+            "{\"type\":\"boolean\",\"default\":true}")
         .answers(
             JsonShape.of("created").texts("DocIDs").integer("Created").integer("Existing").schema())
         .jsonBody(

@@ -1,5 +1,8 @@
 package io.defradb.query.plan;
 
+import io.defradb.document.Value;
+import io.defradb.error.DefraException;
+import io.defradb.error.ErrorCode;
 import io.defradb.request.CommitSelect;
 import io.defradb.request.Filter;
 import io.defradb.request.Select;
@@ -68,6 +71,34 @@ final class ConditionPlanner {
     return RowCondition.of(filter, leaf -> ofLeaf(collection, leaf, aliases, selections));
   }
 
+  /** A key in the place of a DocID would silently match no document, or with a negation all. */
+  private static void requireDocIds(Relation relation, Filter.Condition condition) {
+    if (condition instanceof Filter.Condition.All all) {
+      all.parts().forEach(part -> requireDocIds(relation, part));
+    } else if (condition instanceof Filter.Condition.Compare compare
+        && List.of("_eq", "_ne", "_in", "_nin").contains(compare.operator())) {
+      List<String> texts =
+          (compare.operand() instanceof Value.Items all ? all.values() : List.of(compare.operand()))
+              .stream()
+                  .filter(it -> !it.isNull())
+                  .map(it -> it instanceof Value.Text id ? id.value() : it.toString())
+                  .toList();
+      if (!texts.isEmpty()
+          && texts.stream().noneMatch(it -> it.isEmpty() || it.startsWith("bae-"))) {
+        String key = relation.target().identity().key().get(0);
+        throw new DefraException(
+                ErrorCode.INVALID_REQUEST,
+                "the field holds DocIDs",
+                "Field",
+                relation.name() + Relations.KEY_SUFFIX)
+            .with(
+                "Remedy",
+                "filter by the key of the related document, as in {%s: {%s: {%s: …}}}"
+                    .formatted(relation.name(), key, compare.operator()));
+      }
+    }
+  }
+
   private RowCondition ofLeaf(
       CollectionVersion collection,
       Filter leaf,
@@ -75,6 +106,10 @@ final class ConditionPlanner {
       List<Selection> selections) {
     if (leaf instanceof Filter.OnField field) {
       Expression expression = fieldResolver.of(collection, field.name());
+      fieldResolver
+          .keyedRelation(collection, field.name())
+          .filter(it -> it.target().identity().hasKey())
+          .ifPresent(relation -> requireDocIds(relation, field.condition()));
       RowCondition test = context.onValue(expression, field.path(), field.condition());
       return expression instanceof Expression.RelatedId id
           ? withJoin(collection, id.relation(), field.condition(), test)

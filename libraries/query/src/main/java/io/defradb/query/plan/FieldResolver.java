@@ -79,7 +79,8 @@ public final class FieldResolver {
         : new Expression.RelatedId(relation);
   }
 
-  private Optional<Relation> keyedRelation(CollectionVersion collection, String name) {
+  /** Returns the single relation whose DocID a field holds. */
+  Optional<Relation> keyedRelation(CollectionVersion collection, String name) {
     if (!name.endsWith(Relations.KEY_SUFFIX)) {
       return Optional.empty();
     }
