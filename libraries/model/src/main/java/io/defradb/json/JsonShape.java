@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * members are ignored. Immutable.
  */
 public final class JsonShape {
+  /** A value with a long and a short form, such as a filter as JSON or as GraphQL text. */
+  public static final JsonType OBJECT_OR_TEXT =
+      new JsonType.Described("{\"oneOf\":[{\"type\":\"object\"},{\"type\":\"string\"}]}");
+
   private final String name;
   private final Map<String, JsonType> members;
 
@@ -38,6 +42,11 @@ public final class JsonShape {
 
   public String name() {
     return name;
+  }
+
+  /** Returns the names of the members, in the order of their declaration. */
+  public List<String> names() {
+    return List.copyOf(members.keySet());
   }
 
   /** Adds a member. */

@@ -83,7 +83,7 @@ public sealed interface JsonType {
     }
   }
 
-  /** An object that a reader of its own checks, with the JSON Schema text that describes it. */
+  /** A value that a reader of its own checks, with the JSON Schema text that describes it. */
   record Described(String schema) implements JsonType {
     @Override
     public JsonType parts() {

@@ -5,6 +5,7 @@ import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.json.JsonShape;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -12,10 +13,14 @@ import java.util.List;
 
 /** Reads the body of a request strictly, because an erasure cannot be undone. */
 record ErasureBody(JsonNode json) {
-  /** Throws INVALID_ARGUMENT unless the body is an object with only the given fields. */
-  static ErasureBody of(JsonNode json, String... fields) {
+  static final JsonShape ORDER =
+      JsonShape.of("order").text("collectionID").text("collection").text("time").texts("docIDs");
+
+  /** Throws INVALID_ARGUMENT unless the body is an object with only the members of the shape. */
+  static ErasureBody of(JsonNode json, JsonShape shape) {
+    List<String> fields = shape.names();
     if (!json.isObject()
-        || !json.properties().stream().allMatch(it -> List.of(fields).contains(it.getKey()))) {
+        || !json.properties().stream().allMatch(it -> fields.contains(it.getKey()))) {
       throw invalid("the body must be an object with the fields " + String.join(", ", fields));
     }
     return new ErasureBody(json);
@@ -23,7 +28,7 @@ record ErasureBody(JsonNode json) {
 
   /** Reads an exported order. */
   static ErasureOrder order(JsonNode json) {
-    ErasureBody body = of(json, "collectionID", "collection", "time", "docIDs");
+    ErasureBody body = of(json, ORDER);
     try {
       return new ErasureOrder(
           body.text("collectionID"),

@@ -13,6 +13,7 @@ import io.defradb.http.LocalAdministration;
 import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.Response;
+import io.defradb.json.JsonShape;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.List;
 import java.util.Objects;
@@ -26,13 +27,9 @@ public final class ErasureEndpoints {
 
   private static final int PAGE = 100;
   private static final String TEXT = "{\"type\":\"string\"}";
-  private static final String SELECTION =
-      """
-      {"type":"object","required":["collection"],"properties":{"collection":{"type":"string"},
-      "docIDs":{"type":"array","items":{"type":"string"}}%s}}\
-      """;
-  private static final String FILTER =
-      ",\"filter\":{\"oneOf\":[{\"type\":\"object\"},{\"type\":\"string\"}]}";
+  private static final JsonShape BY_IDS =
+      JsonShape.of("selection").text("collection").texts("docIDs").requiring("collection");
+  private static final JsonShape SELECTION = BY_IDS.with("filter", JsonShape.OBJECT_OR_TEXT);
 
   private final Erasures erasures;
   private final Semaphore running = new Semaphore(RUNNING_MAX);
@@ -63,14 +60,14 @@ public final class ErasureEndpoints {
     return List.of(
         limited(
             operation(Method.POST, "/preview", "preview", "Show what an erasure would remove")
-                .jsonBody(SELECTION.formatted(FILTER))
+                .jsonBody(SELECTION)
                 .answers(ErasureJson.PREVIEW),
             this::preview),
         limited(
             operation(Method.POST, "/orders", "order", "Erase documents from all nodes")
                 .query(
                     "force", "Also name documents that this node lacks", "{\"type\":\"boolean\"}")
-                .jsonBody(SELECTION.formatted(""))
+                .jsonBody(BY_IDS)
                 .answers(ErasureJson.STATUS),
             this::order),
         limited(
@@ -84,11 +81,11 @@ public final class ErasureEndpoints {
             call -> Response.json(status(erasures.status(call.pathParameter("id"))))),
         new Route(
             ofOrder("/export", "export", "Return an order with its DocIDs")
-                .answers(ErasureJson.ORDER),
+                .answers(ErasureBody.ORDER.schema()),
             call -> Response.json(ErasureJson.order(erasures.export(call.pathParameter("id"))))),
         limited(
             operation(Method.POST, "/import", "import", "Carry out an exported order")
-                .jsonBody(ErasureJson.ORDER)
+                .jsonBody(ErasureBody.ORDER)
                 .answers(ErasureJson.STATUS),
             call -> status(erasures.repeat(ErasureBody.order(call.bodyJson()), call.principal()))),
         new Route(
@@ -149,7 +146,7 @@ public final class ErasureEndpoints {
   }
 
   private JsonWriter preview(HttpCall call) {
-    var body = ErasureBody.of(call.bodyJson(), "collection", "docIDs", "filter");
+    var body = ErasureBody.of(call.bodyJson(), SELECTION);
     String collection = body.text("collection");
     if (body.json().has("filter") == body.json().has("docIDs")) {
       throw ErasureBody.invalid("select the documents either by docIDs or by a filter");
@@ -162,7 +159,7 @@ public final class ErasureEndpoints {
   }
 
   private JsonWriter order(HttpCall call) {
-    var body = ErasureBody.of(call.bodyJson(), "collection", "docIDs");
+    var body = ErasureBody.of(call.bodyJson(), BY_IDS);
     return status(
         erasures.order(
             body.text("collection"), body.docIds(), call.principal(), call.queryFlag("force")));

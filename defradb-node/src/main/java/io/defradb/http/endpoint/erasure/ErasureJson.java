@@ -26,12 +26,6 @@ final class ErasureJson {
       "consumers":{"type":"array","items":{"type":"object"}},
       "topics":{"type":"array","items":{"type":"object"}},"tables":{"type":"string"}}}\
       """;
-  static final String ORDER =
-      """
-      {"type":"object","properties":{"collectionID":{"type":"string"},
-      "collection":{"type":"string"},"time":{"type":"string"},
-      "docIDs":{"type":"array","items":{"type":"string"}}}}\
-      """;
   static final String PEERS =
       """
       {"type":"object","properties":{"trusted":{"type":"array","items":{"type":"string"}},

@@ -20,19 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a retention policy from the body of a request. */
 final class PolicyBody {
-  static final String SCHEMA =
-      """
-      {"type":"object","additionalProperties":false,"properties":{
-      "evictAfter":{"type":"string","example":"7d"},
-      "filter":{"oneOf":[{"type":"object"},{"type":"string"}]},
-      "maxSize":{"type":"string","example":"200MB"},
-      "keepHistory":{"type":"string","description":"Commits, an age, or both: 1000,30d"},
-      "keepers":{"type":"array","items":{"oneOf":[{"type":"string"},{"type":"object"}]}},
-      "confirmations":{"type":"integer"},"connector":{"type":"string"},
-      "acceptLimits":{"type":"boolean"},"dropUnconfirmed":{"type":"boolean"},
-      "writeOnce":{"type":"boolean"}}}\
-      """;
-
   private static final String PEER_ID = "/p2p/";
 
   private PolicyBody() {}

@@ -4,6 +4,7 @@ import io.defradb.acp.NodeAccess.Permission;
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.Retention;
+import io.defradb.db.retention.policy.PolicyJson;
 import io.defradb.document.JsonWriter;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -69,7 +70,7 @@ public final class RetentionEndpoints {
                     "retention_set",
                     "Replace the retention policy of a collection")
                 .query("dry_run", "Only show what the policy would remove", FLAG)
-                .jsonBody(PolicyBody.SCHEMA)
+                .jsonBody(PolicyJson.SHAPE)
                 .answers(RetentionJson.STATUS),
             this::set),
         new Route(

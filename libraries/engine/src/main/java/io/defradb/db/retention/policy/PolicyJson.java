@@ -7,6 +7,8 @@ import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.policy.RetentionPolicy.Option;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.json.JsonShape;
+import io.defradb.json.JsonType;
 import io.defradb.text.Quantities;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -19,19 +21,22 @@ import java.util.Set;
  * caller has its own form of the filter and of the keepers.
  */
 public final class PolicyJson {
+  /** The fields of a policy. */
+  public static final JsonShape SHAPE =
+      JsonShape.of("policy")
+          .text("evictAfter")
+          .with("filter", JsonShape.OBJECT_OR_TEXT)
+          .text("maxSize")
+          .text("keepHistory")
+          .with("keepers", new JsonType.ListOf(JsonShape.OBJECT_OR_TEXT))
+          .integer("confirmations")
+          .text("connector")
+          .flag("acceptLimits")
+          .flag("dropUnconfirmed")
+          .flag("writeOnce");
+
   /** The names of all fields. */
-  public static final List<String> FIELDS =
-      List.of(
-          "evictAfter",
-          "filter",
-          "maxSize",
-          "keepHistory",
-          "keepers",
-          "confirmations",
-          "connector",
-          "acceptLimits",
-          "dropUnconfirmed",
-          "writeOnce");
+  public static final List<String> FIELDS = SHAPE.names();
 
   private PolicyJson() {}
 
