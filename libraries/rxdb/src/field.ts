@@ -1,8 +1,10 @@
 import type { JsonSchema } from "rxdb";
+import { shownTime } from "./time.js";
 import { requireExact, requireJsonText } from "./values.js";
 
 /** The node's numbers for `Int`, `[Int!]` and `[Int]`. */
 const INT_KINDS = [4, 5, 19];
+const TIME_KIND = 10;
 const JSON_KIND = 14;
 
 /** The node's numbers for `pncounter` and `pcounter`. */
@@ -13,6 +15,7 @@ const INTEGER = /^-?\d+$/;
 /** Converts the values of one field between RxDB and the node, exactly or not at all. */
 export class Field {
   readonly isCounter: boolean;
+  readonly isTime: boolean;
   private readonly isInt: boolean;
 
   /** Whether the application holds an `Int` or a `JSON` value as a string. */
@@ -29,6 +32,7 @@ export class Field {
   ) {
     const scalar = (property.items as JsonSchema | undefined) ?? property;
     this.isCounter = COUNTER_TYPES.includes(crdt);
+    this.isTime = kind === TIME_KIND;
     this.isInt = INT_KINDS.includes(kind);
     this.isNullable = types(property).includes("null");
     this.isText = this.isInt
@@ -46,6 +50,9 @@ export class Field {
       return Array.isArray(value)
         ? value.map((item) => this.decodeInt(item))
         : this.decodeInt(value);
+    }
+    if (this.isTime && typeof value === "string") {
+      return shownTime(value) ?? value;
     }
     const text = JSON.stringify(value, (_, item) =>
       typeof item === "bigint" ? Number(item) : item,

@@ -2,8 +2,9 @@ import { firstValueFrom } from "rxjs";
 import type { Journal } from "./journal.js";
 import type { Layout } from "./layout.js";
 import type { Change, LocalCollection } from "./local.js";
+import type { Version } from "./merge.js";
 import { receive } from "./merge.js";
-import type { Version } from "./storage.js";
+import { standInsOf } from "./strategies.js";
 import type { Values } from "./values.js";
 
 /** Stores the node's documents in one local collection, and reports those that do not fit. */
@@ -36,7 +37,10 @@ export class Inbox {
     const invalid = new Map<string, string>();
     for (const [docID, values] of documents) {
       try {
-        const { id, version } = layout.decode(docID, values);
+        const unset = layout.unset((name) => (values[name] ?? null) !== null);
+        const standIns =
+          unset.length > 0 ? await standInsOf(this.local.collection, values, unset) : {};
+        const { id, version } = layout.decode(docID, values, standIns);
         const holder = versions.get(id)?.docID ?? this.local.docIDs.get(id) ?? docID;
         if (holder !== docID && exists(holder)) {
           throw new Error(`the document ${holder} has the same key`);

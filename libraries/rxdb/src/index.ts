@@ -1,17 +1,15 @@
 import { addRxPlugin, type RxCollection, type RxDatabase, type RxStorage } from "rxdb";
 import { Journal } from "./journal.js";
-import { fieldNamesOf } from "./local.js";
+import { persistence, startRun } from "./lifetime.js";
 import { MIGRATION_PLUGIN } from "./migration.js";
 import { Replication, type ReplicationOptions } from "./replication.js";
 import { DEFRADB, withTracking } from "./storage.js";
-import { requireExact, type Values } from "./values.js";
+import { fieldNamesOf, requireExact, type Values } from "./values.js";
 
 export type { Problem } from "./journal.js";
 export type { Status } from "./leader.js";
 export type { Token } from "./node.js";
 export type { Replication, ReplicationOptions } from "./replication.js";
-
-const replicated = new WeakSet<RxDatabase>();
 
 /**
  * Prepares a storage for replication. It must be the innermost wrapper:
@@ -25,8 +23,8 @@ export function withDefraDB<Internals, Options>(
 }
 
 /**
- * Starts to replicate collections with a node, and returns without waiting for it. Call it once
- * for a database in each tab, before the application writes.
+ * Starts to replicate collections with a node, and returns without waiting for it. Call it in
+ * each tab before the application writes, and again only after `stop()`.
  */
 export async function replicateDefraDB(options: ReplicationOptions): Promise<Replication> {
   const collections = Object.values(options.collections);
@@ -35,21 +33,13 @@ export async function replicateDefraDB(options: ReplicationOptions): Promise<Rep
   if (recheckMs !== undefined && !(Number.isInteger(recheckMs) && recheckMs >= 100)) {
     throw new Error("recheckMs must be an integer of at least 100");
   }
-  replicated.add(database);
-  const journal = await Journal.open(database).catch((error) => {
-    replicated.delete(database);
-    throw error;
+  const refusal = "the database is already replicated: pass all its collections in one call";
+  return startRun(database, collections, refusal, async () => {
+    const journal = await Journal.open(database);
+    collections.forEach(rejectInexactValues);
+    void persistence(options.persist);
+    return new Replication(database, await database.storageToken, journal, options);
   });
-  const storageToken = await database.storageToken;
-  const replication = new Replication(database, storageToken, journal, options, () =>
-    replicated.delete(database),
-  );
-  database.onClose.push(() => replication.stop());
-  for (const collection of collections) {
-    collection.onClose.push(() => replication.stop());
-    rejectInexactValues(collection);
-  }
-  return replication;
 }
 
 function requireDatabase(collections: RxCollection[]): RxDatabase {
@@ -65,9 +55,6 @@ function requireDatabase(collections: RxCollection[]): RxDatabase {
   }
   if (database.multiInstance && globalThis.navigator?.locks === undefined) {
     throw new Error("several tabs need Web Locks: without them, set multiInstance to false");
-  }
-  if (replicated.has(database)) {
-    throw new Error("the database is already replicated: pass all its collections in one call");
   }
   return database;
 }

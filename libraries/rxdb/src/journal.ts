@@ -3,6 +3,7 @@ import {
   getWrappedStorageInstance,
   type RxCollection,
   type RxDatabase,
+  type RxDocumentData,
   type RxJsonSchema,
 } from "rxdb";
 import { map, type Observable } from "rxjs";
@@ -58,6 +59,7 @@ export class Journal {
   private constructor(
     private readonly database: RxDatabase,
     private readonly storage: RxCollection<Item>["storageInstance"],
+    private readonly term?: string,
   ) {}
 
   static async open(database: RxDatabase): Promise<Journal> {
@@ -88,6 +90,34 @@ export class Journal {
       devMode: false,
     });
     return new Journal(database, getWrappedStorageInstance(database, storage, schema));
+  }
+
+  /** Returns the journal for a leader that another tab may replace while it is frozen. */
+  forTerm(): Journal {
+    return new Journal(this.database, this.storage, crypto.randomUUID());
+  }
+
+  /**
+   * Excludes the former leader. A write that it has already checked by {@link requireTerm} then
+   * fails too, because the items have new revisions.
+   */
+  async beginTerm(): Promise<void> {
+    if (this.term !== undefined) {
+      await new Journal(this.database, this.storage).save("term", { term: this.term });
+      for (const previous of await this.storage.findDocumentsById(["push", "pull"], false)) {
+        await this.write(previous, previous, false);
+      }
+    }
+  }
+
+  /** Throws if another tab has taken the lead. Call it between a read and the write based on it. */
+  async requireTerm(): Promise<void> {
+    if (
+      this.term !== undefined &&
+      (await this.load<{ term: string }>("term"))?.term !== this.term
+    ) {
+      throw new Error("another tab has taken over the replication");
+    }
   }
 
   close(): Promise<void> {
@@ -129,13 +159,16 @@ export class Journal {
   }
 
   private async put(item: Item, isDeleted: boolean): Promise<void> {
-    const { storage } = this;
-    const [previous] = await storage.findDocumentsById([item.id], true);
-    if ((previous?.json ?? "") === item.json) {
-      return;
+    const [previous] = await this.storage.findDocumentsById([item.id], true);
+    if ((previous?.json ?? "") !== item.json) {
+      await this.requireTerm();
+      await this.write(previous, item, isDeleted);
     }
+  }
+
+  private async write(previous: RxDocumentData<Item> | undefined, item: Item, isDeleted: boolean) {
     const document = documentOf(item, isDeleted);
-    const [error] = (await storage.bulkWrite([{ previous, document }], NAME)).error;
+    const [error] = (await this.storage.bulkWrite([{ previous, document }], NAME)).error;
     const isDismissedTwice = isDeleted && error?.status === 409 && error.documentInDb._deleted;
     if (error !== undefined && !isDismissedTwice) {
       throw failureOf(error);

@@ -1,10 +1,8 @@
-import type { JsonSchema } from "rxdb";
+import type { JsonSchema, RxJsonSchema } from "rxdb";
 import { Field } from "./field.js";
-import { DOC_ID, type LocalCollection } from "./local.js";
-import type { Entry } from "./merge.js";
+import { type Entry, remoteOf, type Version } from "./merge.js";
 import type { CollectionDescription } from "./node.js";
-import type { Version } from "./storage.js";
-import { changedFields, type Values } from "./values.js";
+import { changedFields, DOC_ID, type Values } from "./values.js";
 
 /** Maps the documents of an RxDB collection to those of a collection on the node. */
 export class Layout {
@@ -17,7 +15,12 @@ export class Layout {
 
   /** Throws if the two schemas do not fit. */
   constructor(
-    private readonly local: Pick<LocalCollection, "name" | "schema" | "primaryKey" | "fieldNames">,
+    private readonly local: {
+      name: string;
+      schema: RxJsonSchema<Values>;
+      primaryKey: string;
+      fieldNames: string[];
+    },
     private readonly description: CollectionDescription,
   ) {
     const { version, schema } = description;
@@ -60,14 +63,35 @@ export class Layout {
       : undefined;
   }
 
-  /** Returns the primary key and the local values of a document of the node, or throws. */
-  decode(docID: string, received: Values): { id: string; version: Version } {
+  /** Returns the required fields for which a document of the node needs a stand-in. */
+  unset(hasValue: (name: string) => boolean): string[] {
+    const { schema, primaryKey } = this.local;
+    const lacks = (it: Field) => !hasValue(it.name) && it.decode(null) === undefined;
+    return this.fields
+      .filter((it) => it.name !== primaryKey && schema.required?.includes(it.name) && lacks(it))
+      .map(({ name }) => name);
+  }
+
+  /**
+   * Returns the primary key and the local values of a document of the node, or throws.
+   *
+   * @param standIns the values of required fields that have none; null to omit such fields
+   */
+  decode(
+    docID: string,
+    received: Values,
+    standIns: Values | null,
+  ): { id: string; version: Version } {
     const values: Values = {};
+    const unset: string[] = [];
     for (const field of this.fields) {
       const value = field.decode(received[field.name]);
       if (value !== undefined) {
         values[field.name] = value;
-      } else if (this.local.schema.required?.includes(field.name)) {
+      } else if (standIns?.[field.name] !== undefined) {
+        values[field.name] = standIns[field.name];
+        unset.push(field.name);
+      } else if (standIns !== null && this.local.schema.required?.includes(field.name)) {
         throw new Error(`${field.name}: the field is required, but has no value`);
       }
     }
@@ -75,14 +99,15 @@ export class Layout {
     if (typeof id !== "string" || id === "") {
       throw new Error(`${this.local.primaryKey}: the key is empty`);
     }
-    return { id, version: { docID, values } };
+    return { id, version: { docID, values, ...(unset.length > 0 && { unset }) } };
   }
 
   /**
    * Returns, as JSON text, the operation that takes a document from `base` to `values`. Throws if a
    * value cannot be sent exactly.
    */
-  operation(id: string, { base, values, removed }: Entry): string {
+  operation(id: string, entry: Entry): string {
+    const { base, values, removed } = entry;
     const collection = this.local.name;
     if (values === null) {
       return JSON.stringify({ op: "delete", collection, docID: base?.docID });
@@ -99,12 +124,14 @@ export class Layout {
       ({ name }) => name !== this.local.primaryKey && names.includes(name),
     );
     const replaced = base?.values ?? {};
+    const expected = (name: string) =>
+      remoteOf(entry)?.unset?.includes(name) ? null : replaced[name];
     const plain = changed.filter((field) => !field.isCounter);
     const counters = changed.filter((field) => field.isCounter);
     const members = [
       JSON.stringify(target).slice(1, -1),
       member("document", plain, (field) => field.encode(values[field.name])),
-      member("expected", base ? plain : [], (field) => field.encode(replaced[field.name])),
+      member("expected", base ? plain : [], (field) => field.encode(expected(field.name))),
       member("increments", counters, (it) => it.increment(replaced[it.name], values[it.name])),
     ];
     return `{${members.join()}}`;

@@ -4,7 +4,7 @@ import type { Stored } from "./instance.js";
 import type { Journal } from "./journal.js";
 import { LocalCollection } from "./local.js";
 import { requireMigrated } from "./migration.js";
-import { type NodeApi, NodeError } from "./node.js";
+import { type NodeApi, NodeError, REJECTED_TOKEN } from "./node.js";
 import { pause } from "./pause.js";
 import { Pull } from "./pull.js";
 import { Push } from "./push.js";
@@ -26,6 +26,9 @@ const BACKOFF_MAX_MS = 15_000;
 
 /** Replicates a database. It runs in one tab at a time. */
 export class Leader {
+  /** Whether the last round has failed because the node rejects the token. */
+  needsLogin = false;
+
   private readonly inboxes = new Map<string, Inbox>();
   private readonly pull: Pull;
   private readonly push: Push;
@@ -40,13 +43,16 @@ export class Leader {
 
   constructor(
     node: NodeApi,
-    journal: Journal,
+    private readonly journal: Journal,
     collections: Record<string, RxCollection>,
     recheckMs: number,
     private readonly onStatus: (status: Status) => void,
   ) {
     for (const [name, collection] of Object.entries(collections)) {
-      this.inboxes.set(name, new Inbox(new LocalCollection(name, collection), journal));
+      this.inboxes.set(
+        name,
+        new Inbox(new LocalCollection(name, collection, () => journal.requireTerm()), journal),
+      );
     }
     this.pull = new Pull(node, journal, this.inboxes, recheckMs);
     this.push = new Push(node, journal, this.inboxes, this.pull);
@@ -89,6 +95,7 @@ export class Leader {
     try {
       await this.exchange(requests.length > 0);
       this.failures = 0;
+      this.needsLogin = false;
       this.state = { state: "live" };
       this.publish();
       for (const done of requests.splice(0)) {
@@ -103,6 +110,7 @@ export class Leader {
       }
       const message = error instanceof Error ? error.message : String(error);
       const isOffline = error instanceof NodeError && [0, 502, 503, 504].includes(error.status);
+      this.needsLogin = error instanceof NodeError && error.code === REJECTED_TOKEN;
       this.state = { state: isOffline ? "offline" : "failed", error: message };
       this.publish();
       for (const done of requests) {
@@ -115,6 +123,7 @@ export class Leader {
 
   private async exchange(isRequested: boolean): Promise<void> {
     if (!this.isOpen) {
+      await this.journal.beginTerm();
       await Promise.all(
         [...this.inboxes.values()].map((it) => requireMigrated(it.local.collection)),
       );

@@ -9,13 +9,14 @@ import {
 } from "rxdb";
 import type { Stored } from "./instance.js";
 import type { Layout } from "./layout.js";
-import { type Entry, hasEdits, remoteOf, type Write } from "./merge.js";
+import type { Version } from "./merge.js";
+import { type Entry, hasEdits, remoteOf, type Write, withShownForms } from "./merge.js";
 import { type Rewrites, redoRewrites, undoRewrites } from "./rewrites.js";
-import { DEFRADB, trackingOf, type Version, writeRows } from "./storage.js";
-import { isEqual, isSameValue, pick, type Values } from "./values.js";
+import { DEFRADB, trackingOf, writeRows } from "./storage.js";
+import { DOC_ID, fieldNamesOf, isEqual, isSameValue, pick, type Values } from "./values.js";
 
-/** The optional property in which the application gets the node's `_docID`. */
-export const DOC_ID = "docID";
+/** Marks in `_meta` that the times are as their users wrote them, and not in the node's form. */
+const SPELLED = "defradbSpelled";
 
 const SCAN_PAGE = 1000;
 const WRITE_ATTEMPTS_MAX = 100;
@@ -29,11 +30,6 @@ export interface Change {
   /** The node's new state, if there is one. */
   remote?: Version | null;
   apply(entry: Entry, remote: Version | null): Entry;
-}
-
-/** Returns the names of the replicated properties. */
-export function fieldNamesOf(schema: { properties: object }): string[] {
-  return Object.keys(schema.properties).filter((name) => !name.startsWith("_") && name !== DOC_ID);
 }
 
 /** Returns the stored values; null if the user or the node has deleted the document. */
@@ -69,10 +65,14 @@ export class LocalCollection {
 
   private scannedAt: number | undefined;
 
-  /** @param name the name of the collection on the node */
+  /**
+   * @param name the name of the collection on the node
+   * @param requireLead throws if this tab may no longer write the replication state
+   */
   constructor(
     readonly name: string,
     readonly collection: RxCollection,
+    private readonly requireLead = async () => {},
   ) {
     this.schema = collection.schema.jsonSchema;
     this.primaryKey = collection.schema.primaryPath;
@@ -120,6 +120,17 @@ export class LocalCollection {
       this.pending.set(this.idOf(document), Symbol());
     }
     return isMarked;
+  }
+
+  /** Removes the marks of the documents that no longer differ from the node's. */
+  async recount(): Promise<void> {
+    const marks = new Map(this.pending);
+    const stored = await this.read([...marks.keys()]);
+    for (const [id, mark] of marks) {
+      if (this.pending.get(id) === mark && !isPending(this.entryOf(stored.get(id)))) {
+        this.pending.delete(id);
+      }
+    }
   }
 
   /** Returns the stored documents, also the deleted ones, by primary key. */
@@ -178,10 +189,11 @@ export class LocalCollection {
     const results = changes.map((change) => {
       const previous = stored.get(change.id);
       const entry = this.entryOf(previous, change.remote);
-      const next = change.apply(
-        entry,
-        change.remote === undefined ? remoteOf(entry) : change.remote,
-      );
+      const isSpelled = previous !== undefined && SPELLED in previous._meta;
+      const received =
+        change.remote &&
+        withShownForms(change.remote, entry, isSpelled, this.layout?.fieldsWith() ?? []);
+      const next = change.apply(entry, received === undefined ? remoteOf(entry) : received);
       const isMigrated = entry.removed !== undefined;
       if (isMigrated || (!isEqual(entry, next) && !(isAbsent(entry) && isAbsent(next)))) {
         const state = isMigrated ? this.withRewrites(previous as Stored, entry, next) : next;
@@ -218,7 +230,7 @@ export class LocalCollection {
   private async write(rows: BulkWriteRow<Values>[]) {
     const { database, storageInstance } = this.collection;
     const write = () => writeRows(storageInstance.originalStorageInstance, rows);
-    return rows.length === 0 ? [] : database.lockedRun(write);
+    return rows.length === 0 ? [] : this.requireLead().then(() => database.lockedRun(write));
   }
 
   /** Returns the state to store for a migrated document that changes from `entry` to `next`. */
@@ -251,7 +263,12 @@ export class LocalCollection {
       _deleted: values === null,
       _attachments: previous?._attachments ?? {},
       _rev: this.nextRevision(previous),
-      _meta: { ...previous?._meta, lwt: now(), [DEFRADB]: JSON.stringify(tracking) },
+      _meta: {
+        ...previous?._meta,
+        lwt: now(),
+        [SPELLED]: true,
+        [DEFRADB]: JSON.stringify(tracking),
+      },
     };
   }
 

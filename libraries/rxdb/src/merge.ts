@@ -1,7 +1,31 @@
 import type { JsonSchema } from "rxdb";
 import type { Field } from "./field.js";
-import type { Tracking, Version } from "./storage.js";
+import { shownTime } from "./time.js";
+
 import { changedFields, isEqual, isSameDocument, type Values } from "./values.js";
+
+/** A state of a document on the node. */
+export interface Version {
+  docID: string;
+  values: Values;
+  /** The required fields that have no value on the node, and a stand-in in `values`. */
+  unset?: string[];
+}
+
+/**
+ * The replication state of a document. It is stored in the document's `_meta`, so that it changes
+ * atomically with the values. Null stands for a document that the node does not have.
+ */
+export interface Tracking {
+  /** The state to which the local edits were made. */
+  base: Version | null;
+  /** The node's latest state, if it differs from `base`. */
+  remote?: Version | null;
+  /** The UUID of the last write whose result has been merged. */
+  settled?: string;
+  /** The values that the node has added to the last write, which was an insert. */
+  defaults?: Values;
+}
 
 /** A local document with its replication state. */
 export interface Entry extends Tracking {
@@ -39,9 +63,39 @@ export function remoteOf(entry: Tracking): Version | null {
  * until they have been sent, because it is unknown whether `remote` contains its increments.
  */
 export function receive(entry: Entry, remote: Version | null, isInFlight: boolean): Entry {
-  return isInFlight || hasEdits(entry)
-    ? entryOf(entry.values, entry.base, remote, entry.settled)
-    : entryOf(remote?.values ?? null, remote, remote, entry.settled);
+  const next =
+    isInFlight || hasEdits(entry)
+      ? entryOf(entry.values, entry.base, remote, entry.settled)
+      : entryOf(remote?.values ?? null, remote, remote, entry.settled);
+  return { ...next, defaults: entry.defaults };
+}
+
+/**
+ * Returns the node's state with the values that the application has, where they mean the same: other
+ * spellings of a time, and stand-ins. A sync must not change what a query finds.
+ *
+ * @param isSpelled false if an earlier release has replaced the user's times by the node's form
+ */
+export function withShownForms(
+  remote: Version,
+  entry: Entry,
+  isSpelled: boolean,
+  fields: Field[],
+): Version {
+  const values = { ...remote.values };
+  for (const field of fields.filter(({ name }) => name in values)) {
+    const { name } = field;
+    const [shown, base] = [entry.values?.[name], entry.base?.values[name]];
+    if (remote.unset?.includes(name) && entry.base?.unset?.includes(name)) {
+      values[name] = base;
+    } else if (field.isTime) {
+      const spellings = [...(shown === base ? [] : [shown]), ...(isSpelled ? [base] : [])];
+      values[name] =
+        spellings.find((it) => typeof it === "string" && shownTime(it) === values[name]) ??
+        values[name];
+    }
+  }
+  return { ...remote, values };
 }
 
 /**
@@ -63,7 +117,12 @@ export function settle(
     return entry;
   }
   if (isSameDocument(values, sent)) {
-    return entryOf(remote?.values ?? null, remote, remote, uuid);
+    const added = write.base === null && sent ? fields.filter(({ name }) => !(name in sent)) : [];
+    const defaults = added
+      .map((it) => [it.name, defaultOf(it)])
+      .filter(([, it]) => (it ?? null) !== null);
+    const next = entryOf(remote?.values ?? null, remote, remote, uuid);
+    return defaults.length > 0 ? { ...next, defaults: Object.fromEntries(defaults) } : next;
   }
   const written = writtenVersion(write, outcome, remote);
   if (values === null) {

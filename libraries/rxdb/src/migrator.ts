@@ -2,11 +2,11 @@ import { getPrimaryFieldOfPrimaryKey, type JsonSchema, type RxCollection } from 
 import { migrateDocumentData } from "rxdb/plugins/migration-schema";
 import { retype } from "./field.js";
 import type { Instance, Stored } from "./instance.js";
-import { DOC_ID, fieldNamesOf, shownValues } from "./local.js";
-import type { Write } from "./merge.js";
+import { shownValues } from "./local.js";
+import type { Version, Write } from "./merge.js";
 import { type Rewrites, rewritesBetween } from "./rewrites.js";
-import { DEFRADB, trackingOf, type Version } from "./storage.js";
-import { changedFields, isSameValue, pick, type Values } from "./values.js";
+import { DEFRADB, trackingOf } from "./storage.js";
+import { changedFields, DOC_ID, fieldNamesOf, isSameValue, pick, type Values } from "./values.js";
 
 /** Runs the migration strategies on replicated documents, and records their {@link Rewrites}. */
 export class Migrator {

@@ -59,6 +59,9 @@ export class NodeError extends Error {
   }
 }
 
+/** The code of a request whose token is missing, expired or revoked. */
+export const REJECTED_TOKEN = "REJECTED_TOKEN";
+
 /** Returns the caller's principal if a request has failed because it has no role on the node. */
 export function userWithoutRole(error: unknown): string | undefined {
   return error instanceof NodeError
@@ -171,15 +174,21 @@ export class NodeApi {
     try {
       const { error, code, feedId, oldestSeq } = JSON.parse(text);
       if (typeof error === "string") {
-        return new NodeError(error, status, code, feedId && { feedId, oldestSeq });
+        return new NodeError(
+          error,
+          status,
+          status === 401 ? REJECTED_TOKEN : code,
+          feedId && { feedId, oldestSeq },
+        );
       }
     } catch {
       // The node rejects tokens in plain text, and a proxy may send a page of its own.
     }
-    const message = text.startsWith("forbidden")
+    const isToken = text.startsWith("forbidden");
+    const message = isToken
       ? `${this.url} has rejected the token: ${text.trim()}`
       : `${this.url} has responded with ${status}`;
-    return new NodeError(message, status);
+    return new NodeError(message, status, isToken || status === 401 ? REJECTED_TOKEN : "");
   }
 
   private currentToken(signal: AbortSignal): Promise<string | undefined> {

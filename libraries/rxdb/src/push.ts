@@ -142,7 +142,7 @@ export class Push {
     const { results } = await this.node.send(batch.client, batch.number, batch.operations);
     return results.map((result) =>
       "code" in result
-        ? { kind: "rejected", code: result.code, message: result.error }
+        ? { kind: "rejected", code: result.code, message: wordsFor(result.error) }
         : { kind: "applied", ...result },
     );
   }
@@ -210,6 +210,13 @@ export class Push {
     }
     return inbox;
   }
+}
+
+/** The node's text for a key of another user's document describes its access control. */
+function wordsFor(error: string): string {
+  return error.startsWith("failed to register document with acp")
+    ? "another user has a document with this key; use keys that are unique among all users"
+    : error;
 }
 
 function requireSize(operation: string): number {

@@ -10,6 +10,8 @@ import { guardWrites, type Instance, type Stored } from "./instance.js";
 
 export const REMOVED = "the database was removed; reload the page";
 
+const MIGRATED = "a newer version of the application has migrated the database; reload the page";
+
 /** The watches by the tokens of RxDB's database instances. */
 const watches = new Map<string, RemovalWatch>();
 
@@ -19,7 +21,12 @@ const watches = new Map<string, RemovalWatch>();
  * in RxDB's storage token.
  */
 export class RemovalWatch {
-  readonly removed$ = new ReplaySubject<void>(1);
+  /** Emits the cause when another tab has removed the database, or begins to migrate it. */
+  readonly ended$ = new ReplaySubject<string>(1);
+
+  /** The newest schema version of each collection that this tab has opened. */
+  private readonly versions = new Map<string, number>();
+  private isMigrated = false;
   private isRemoved = false;
   private announced: Promise<void> | undefined;
 
@@ -61,6 +68,10 @@ export class RemovalWatch {
       if (event !== undefined && !isEarlier) {
         this.compare(event.documentData);
       }
+      if (!this.isMigrated && events.some((it) => this.isNewerCollection(it.documentData))) {
+        this.isMigrated = true;
+        this.ended$.next(MIGRATED);
+      }
     });
     for (const method of ["close", "remove"] as const) {
       const end = internal[method].bind(internal);
@@ -78,15 +89,27 @@ export class RemovalWatch {
     return this.isRemoved;
   }
 
+  private isNewerCollection({ context, data, _deleted, _rev }: Stored): boolean {
+    const { name, version } = (data ?? {}) as { name: string; version: number };
+    const isOfOtherTab =
+      context === "collection" && !_deleted && !_rev.endsWith(this.instanceToken);
+    return isOfOtherTab && version > (this.versions.get(name) ?? version);
+  }
+
   private compare(stored: Stored | undefined): void {
     const isOther = this.storageToken !== undefined && tokenOf(stored) !== this.storageToken;
     if (isOther && !this.isRemoved) {
       this.isRemoved = true;
-      this.removed$.next();
+      this.ended$.next(REMOVED);
     }
   }
 
   private guard(instance: Instance): void {
+    const { collectionName, schema } = instance;
+    this.versions.set(
+      collectionName,
+      Math.max(schema.version, this.versions.get(collectionName) ?? 0),
+    );
     const unlessRemoved = <A extends unknown[], R>(read: (...all: A) => Promise<R>, empty: R) => {
       return async (...all: A) => {
         const result = await read.apply(instance, all);
@@ -98,7 +121,12 @@ export class RemovalWatch {
     instance.findDocumentsById = unlessRemoved(instance.findDocumentsById, []);
     const changeStream = instance.changeStream.bind(instance);
     instance.changeStream = () => changeStream().pipe(filter(() => !this.isRemoved));
-    guardWrites(instance, async () => ((await this.check()) ? REMOVED : undefined));
+    guardWrites(instance, async () => {
+      if (await this.check()) {
+        return REMOVED;
+      }
+      return this.isMigrated ? MIGRATED : undefined; // the migration might not copy the write
+    });
     const remove = instance.remove.bind(instance);
     instance.remove = async () => {
       if (this.storageToken === undefined) {

@@ -7,6 +7,8 @@ import { Login } from "./login.js";
 import { NodeApi, type Token } from "./node.js";
 import { pause } from "./pause.js";
 import { REMOVED, RemovalWatch } from "./removal.js";
+import { type Message, Tabs } from "./tabs.js";
+import { Unreported } from "./unreported.js";
 import { isEqual } from "./values.js";
 
 export interface ReplicationOptions {
@@ -17,15 +19,11 @@ export interface ReplicationOptions {
   token?: Token;
   /** The interval of the check for revoked and evicted documents; 60,000 by default. */
   recheckMs?: number;
+  /** Whether to request persistent storage, for which Firefox asks the user; true by default. */
+  persist?: boolean;
 }
 
-/** The messages between the tabs of a database. */
-type Message =
-  | { type: "joined" }
-  | { type: "elected" }
-  | { type: "status"; status: Status }
-  | { type: "sync"; id: string }
-  | { type: "synced"; id: string; error?: string };
+const STOPPED = "the replication has stopped";
 
 /** The interval at which a tab looks for an unannounced removal, and for the return of its user. */
 const WATCH_MS = 5000;
@@ -42,59 +40,66 @@ export class Replication {
     pending: 0,
     denied: [],
   });
-  private readonly requests = new Map<string, (error?: string) => void>();
   private readonly stopped = new AbortController();
-  private readonly channel: BroadcastChannel | undefined;
+  private readonly tabs: Tabs;
   private readonly ended: Promise<unknown>;
   private readonly login: Login;
   private readonly removal: RemovalWatch;
-  private readonly name: string;
+  private readonly unreported: Unreported;
+
+  /** The leader's last status, and whether the node rejects the leader's token. */
+  private reported = { status: this.status.value, needsLogin: false };
+  private rescued: Promise<boolean> | undefined;
 
   /** Is aborted when this tab stops, and when its token begins or ceases to be refused. */
-  private term = new AbortController();
-  private leader: Leader | undefined;
+  private candidacy = new AbortController();
 
   /** Use {@link replicateDefraDB}. */
   constructor(
-    database: RxDatabase,
-    private readonly storageToken: string,
+    private readonly database: RxDatabase,
+    storageToken: string,
     private readonly journal: Journal,
-    options: ReplicationOptions,
-    private onStop: (() => void) | undefined,
+    private readonly options: ReplicationOptions,
   ) {
     this.status$ = this.status.pipe(distinctUntilChanged<Status>(isEqual));
     this.problems$ = journal.problems$();
-    this.name = `defradb-rxdb/${database.name}`;
     this.removal = RemovalWatch.of(database);
     this.login = new Login(options.url, options.token, journal, this.stopped.signal);
     for (const { storageInstance } of Object.values(options.collections)) {
       guardWrites(storageInstance, () => database.lockedRun(() => this.login.checkWrite()));
     }
-    if (database.multiInstance) {
-      this.channel = new BroadcastChannel(this.name);
-      this.channel.onmessage = ({ data }) => {
-        // Tabs with an older version of this package send no storage token.
-        if ((data.storageToken ?? storageToken) === storageToken) {
-          this.handle(data);
-        }
-      };
-    }
+    const name = `defradb-rxdb/${database.name}`;
+    this.tabs = new Tabs(
+      {
+        channel: database.multiInstance ? name : undefined,
+        lock: `${name}/${storageToken}`, // a frozen tab of a removed database keeps its locks
+        marks: { storageToken },
+        accepts: (message) => (message.storageToken ?? storageToken) === storageToken,
+        ping: "joined",
+        report: "status",
+      },
+      (term) => (database.multiInstance ? this.leadBesideOlderTabs(name, term) : this.lead(term)),
+      (message) => this.receive(message),
+    );
+    this.unreported = new Unreported(
+      options.collections,
+      () => !this.tabs.isLeading,
+      () => this.publish(),
+    );
     this.login.refusal$.subscribe((refusal) => {
-      this.term.abort();
-      if (refusal === undefined) {
-        const { pending, denied } = this.status.value;
-        this.status.next({ state: "connecting", pending, denied });
-        this.post({ type: "joined" });
-      } else {
-        this.fail(refusal.message);
+      this.candidacy.abort();
+      this.reported.status = { state: "connecting", ...this.counts() };
+      this.publish();
+      if (refusal !== undefined) {
+        this.tabs.fail(refusal.message);
       }
     });
-    this.ended = this.run(options).catch((error) => this.fail(`${error}`));
+    this.ended = this.run().catch((error) => this.halt("failed", `${error}`));
     void this.watch();
-    this.removal.removed$.subscribe(() => {
-      this.fail(REMOVED);
-      this.halt(REMOVED);
-    });
+  }
+
+  get isStopped(): boolean {
+    return this.stopped.signal.aborted;
   }
 
   /**
@@ -108,13 +113,15 @@ export class Replication {
     if (this.login.refusal$.value !== undefined) {
       throw this.login.refusal$.value;
     }
-    return new Promise((resolve, reject) => {
-      const id = crypto.randomUUID();
-      this.requests.set(id, (error) =>
-        error === undefined ? resolve() : reject(new Error(error)),
-      );
-      this.post({ type: "sync", id });
-    });
+    let error = await this.tabs.sync();
+    while (error !== undefined && (await this.rescued) && !this.isStopped) {
+      this.rescued = undefined;
+      error = await this.tabs.sync();
+    }
+    await this.unreported.checked;
+    if (error !== undefined) {
+      throw new Error(error);
+    }
   }
 
   /** Removes a problem. To keep the values of `mine`, write them to the document again. */
@@ -123,79 +130,111 @@ export class Replication {
   }
 
   /** Ends the replication in this tab, as closing the database does. Unsent edits are kept. */
-  async stop(): Promise<void> {
-    const { onStop } = this;
-    this.onStop = undefined;
-    this.halt("the replication has stopped");
-    this.status.complete();
+  stop(): Promise<void> {
+    return this.close();
+  }
+
+  /** @internal */
+  async close(failure?: string): Promise<void> {
+    this.halt(failure === undefined ? "offline" : "failed", failure ?? STOPPED);
+    if (failure === undefined) {
+      this.status.complete();
+    }
     await this.ended;
-    for (const done of this.requests.values()) {
-      done("the replication has stopped");
-    }
-    onStop?.();
   }
 
-  private halt(cause: string): void {
-    this.stopped.abort(new Error(cause));
-    this.term.abort();
-    this.channel?.close();
+  private halt(state: Status["state"], error: string): void {
+    if (!this.isStopped) {
+      this.stopped.abort(new Error(error));
+      this.status.next({ state, error, ...this.counts() });
+      this.candidacy.abort();
+      this.unreported.close();
+      this.tabs.close(error);
+    }
   }
 
-  /** Reports a failure of this tab alone. */
-  private fail(error: string): void {
-    this.status.next({ ...this.status.value, state: "failed", error });
-    for (const id of this.requests.keys()) {
-      this.handle({ type: "synced", id, error });
+  private counts(): Pick<Status, "pending" | "denied"> {
+    const { pending, denied } = this.reported.status;
+    return { pending: Math.max(pending, this.unreported.count), denied };
+  }
+
+  private publish(): void {
+    const refusal = this.login.refusal$.value;
+    if (!this.isStopped) {
+      const own = refusal && ({ state: "failed", error: refusal.message } as const);
+      this.status.next({ ...this.reported.status, ...own, ...this.counts() });
     }
+  }
+
+  private receive(message: Message): void {
+    const status = message.status as Status;
+    this.reported = { status, needsLogin: message.needsLogin === true };
+    this.unreported.noteReport(status.pending);
+    this.publish();
+    if (this.reported.needsLogin && !this.tabs.isLeading) {
+      this.rescued ??= this.rescue();
+    }
+  }
+
+  /** Takes the lead if the node accepts the token of this tab. Returns whether it does. */
+  private async rescue(): Promise<boolean> {
+    const node = new NodeApi(this.options.url, () => this.token(), this.stopped.signal);
+    const isAccepted = await node.caller().then(
+      () => true,
+      () => false,
+    );
+    if (isAccepted && this.reported.needsLogin) {
+      this.tabs.takeOver();
+    }
+    return isAccepted;
   }
 
   private async watch(): Promise<void> {
     await this.login.check();
-    while (!this.stopped.signal.aborted) {
+    while (!this.isStopped) {
       await this.removal.check().catch(() => {}); // the leader reports a failing storage
       await pause(WATCH_MS, this.stopped.signal);
-      if (this.leader === undefined && !this.stopped.signal.aborted) {
+      await this.rescued;
+      this.rescued = undefined;
+      if (!this.tabs.isLeading && !this.isStopped) {
         await this.login.retry();
       }
     }
   }
 
   /** Competes for the lead, except while the token of this tab is that of another user. */
-  private async run(options: ReplicationOptions): Promise<void> {
-    while (!this.stopped.signal.aborted) {
-      this.term = new AbortController();
-      const { signal } = this.term;
-      if (this.login.refusal$.value !== undefined) {
-        await pause(WATCH_MS, signal);
-      } else if (this.channel === undefined) {
-        await this.lead(options, signal);
-      } else {
-        await this.exclusively(signal, () => this.lead(options, signal));
-      }
+  private async run(): Promise<void> {
+    while (!this.isStopped) {
+      this.candidacy = new AbortController();
+      const { signal } = this.candidacy;
+      await (this.login.refusal$.value ? pause(WATCH_MS, signal) : this.tabs.compete(signal));
     }
   }
 
-  /**
-   * The first lock has the storage token in its name, because a frozen tab of a removed database
-   * keeps its locks. The second one excludes the tabs with an older version of this package.
-   */
-  private async exclusively(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
+  /** Waits while a tab with an older version of this package leads, which cannot be replaced. */
+  private async leadBesideOlderTabs(lock: string, signal: AbortSignal): Promise<void> {
     await navigator.locks
-      .request(`${this.name}/${this.storageToken}`, { signal }, () =>
-        navigator.locks.request(this.name, { signal, mode: "shared" }, work),
-      )
+      .request(lock, { signal, mode: "shared" }, () => this.lead(signal))
       .catch((error) => signal.aborted || Promise.reject(error));
   }
 
-  private async lead(options: ReplicationOptions, term: AbortSignal): Promise<void> {
-    const { url, collections, recheckMs = 60_000 } = options;
+  private async lead(term: AbortSignal): Promise<void> {
+    const { url, collections, recheckMs = 60_000 } = this.options;
     const node = new NodeApi(url, () => this.token(), term);
-    this.leader = new Leader(node, this.journal, collections, recheckMs, (status) =>
-      this.post({ type: "status", status }),
-    );
-    this.post({ type: "elected" });
-    await this.leader.run(term);
-    this.leader = undefined;
+    const journal = this.database.multiInstance ? this.journal.forTerm() : this.journal;
+    let status: Status = { state: "connecting", ...this.counts() };
+    const leader = new Leader(node, journal, collections, recheckMs, (next) => {
+      status = next;
+      if (!term.aborted) {
+        this.tabs.report();
+      }
+    });
+    const report = () => ({ status, needsLogin: leader.needsLogin });
+    const sync = () => new Promise<string | undefined>((done) => leader.request(done));
+    await this.tabs.serve({ report, sync }, () => {
+      this.tabs.report();
+      return leader.run(term);
+    });
   }
 
   private async token(): Promise<string> {
@@ -204,42 +243,5 @@ export class Replication {
       throw new Error(REMOVED);
     }
     return token;
-  }
-
-  /** Sends a message to all tabs, including this one. */
-  private post(message: Message): void {
-    if (!this.stopped.signal.aborted) {
-      this.channel?.postMessage({ ...message, storageToken: this.storageToken });
-      this.handle(message);
-    }
-  }
-
-  private handle(message: Message): void {
-    switch (message.type) {
-      case "joined":
-        if (this.leader !== undefined) {
-          this.post({ type: "status", status: this.status.value });
-        }
-        break;
-      case "elected":
-        for (const id of this.requests.keys()) {
-          this.post({ type: "sync", id });
-        }
-        break;
-      case "status":
-        if (this.login.refusal$.value === undefined) {
-          this.status.next(message.status);
-        } else {
-          this.status.next({ ...this.status.value, pending: message.status.pending });
-        }
-        break;
-      case "sync":
-        this.leader?.request((error) => this.post({ type: "synced", id: message.id, error }));
-        break;
-      case "synced":
-        this.requests.get(message.id)?.(message.error);
-        this.requests.delete(message.id);
-        break;
-    }
   }
 }

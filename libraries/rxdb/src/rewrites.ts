@@ -1,7 +1,7 @@
 import type { JsonSchema } from "rxdb";
 import type { Field } from "./field.js";
+import type { Version } from "./merge.js";
 import { type Entry, hasEdits, type Write } from "./merge.js";
-import type { Version } from "./storage.js";
 import { changedFields, isSameValue, type Values } from "./values.js";
 
 /** The change of one field by a migration. */

@@ -1,33 +1,17 @@
 import {
   type BulkWriteRow,
+  createRevision,
   getPrimaryFieldOfPrimaryKey,
   normalizeMangoQuery,
+  now,
   prepareQuery,
   type RxStorage,
 } from "rxdb";
 import type { Instance, Stored } from "./instance.js";
+import type { Tracking } from "./merge.js";
 import { RemovalWatch } from "./removal.js";
 import type { Rewrites } from "./rewrites.js";
-import type { Values } from "./values.js";
-
-/** A state of a document on the node. */
-export interface Version {
-  docID: string;
-  values: Values;
-}
-
-/**
- * The replication state of a document. It is stored in the document's `_meta`, so that it changes
- * atomically with the values. Null stands for a document that the node does not have.
- */
-export interface Tracking {
-  /** The state to which the local edits were made. */
-  base: Version | null;
-  /** The node's latest state, if it differs from `base`. */
-  remote?: Version | null;
-  /** The UUID of the last write whose result has been merged. */
-  settled?: string;
-}
+import { changedFields, DOC_ID, isSameValue, pick, type Values } from "./values.js";
 
 type Row = BulkWriteRow<Values>;
 
@@ -84,16 +68,56 @@ function protectTracking(instance: Instance): void {
   const primaryKey = getPrimaryFieldOfPrimaryKey(instance.schema.primaryKey);
   const bulkWrite = instance.bulkWrite.bind(instance);
   const cleanup = instance.cleanup.bind(instance);
-  instance.bulkWrite = async (rows, context) =>
-    bulkWrite(
-      context === DEFRADB
-        ? rows.map((row) => withoutDeletedValues(row, primaryKey))
-        : await withStoredTracking(instance, rows, primaryKey),
-      context,
-    );
+  instance.bulkWrite = async (rows, context) => {
+    if (context === DEFRADB) {
+      return bulkWrite(
+        rows.map((row) => withoutDeletedValues(row, primaryKey)),
+        context,
+      );
+    }
+    const result = await bulkWrite(await withStoredTracking(instance, rows, primaryKey), context);
+    const byId =
+      result.error.length > 0
+        ? new Map(rows.map((it) => [it.document[primaryKey], it]))
+        : undefined;
+    const repeated: Row[] = [];
+    const error = result.error.filter((it) => {
+      const row = byId?.get(it.documentId);
+      const next = row && it.status === 409 && afterAcknowledgement(row, it.documentInDb);
+      // RxDB returns the documents of the rows that it has passed.
+      return !(next && repeated.push(Object.assign(row, next)));
+    });
+    return repeated.length === 0
+      ? result
+      : { error: error.concat((await instance.bulkWrite(repeated, context)).error) };
+  };
   unvalidatedWrites.set(instance, instance.bulkWrite);
   // A purged tombstone would take its unsent write with it.
   instance.cleanup = async (age) => (await hasUnsentTombstone(instance)) || cleanup(age);
+}
+
+/**
+ * Returns a write for the stored revision, if the replication has only acknowledged the revision that
+ * the application has read.
+ */
+function afterAcknowledgement({ previous, document }: Row, stored: Stored): Row | undefined {
+  if (
+    previous?._deleted !== false ||
+    stored._deleted ||
+    !(DEFRADB in stored._meta) ||
+    previous._rev === stored._rev
+  ) {
+    return undefined;
+  }
+  const { base, defaults } = trackingOf(stored);
+  const added: Values = { ...defaults, [DOC_ID]: base?.docID };
+  const changed = changedFields(previous, stored).filter((it) => it !== "_meta" && it !== "_rev");
+  if (!changed.every((it) => previous[it] === undefined && isSameValue(stored[it], added[it]))) {
+    return undefined;
+  }
+  const _rev = createRevision(document._rev.slice(document._rev.indexOf("-") + 1), stored);
+  const _meta = { ...stored._meta, lwt: now() };
+  return { previous: stored, document: { ...pick(stored, changed), ...document, _rev, _meta } };
 }
 
 /** Removes the values of a document that the node has deleted, erased or hidden. */

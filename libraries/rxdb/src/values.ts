@@ -1,6 +1,14 @@
 /** The fields of a document by name. A missing field equals null. */
 export type Values = Record<string, unknown>;
 
+/** The optional property in which the application gets the node's `_docID`. */
+export const DOC_ID = "docID";
+
+/** Returns the names of the replicated properties. */
+export function fieldNamesOf(schema: { properties: object }): string[] {
+  return Object.keys(schema.properties).filter((name) => !name.startsWith("_") && name !== DOC_ID);
+}
+
 const DEPTH_MAX = 100;
 
 /** RxDB's storage for IndexedDB returns such keys with `|` instead of the underscores. */

@@ -56,6 +56,8 @@ export class TestNode {
     response.end(JSON.stringify(request.url === "/keys" ? { keys: [key] } : discovery));
   });
 
+  constructor(private readonly network = "--no-p2p") {}
+
   get url(): string {
     return `http://127.0.0.1:${this.port}`;
   }
@@ -74,7 +76,7 @@ export class TestNode {
 
   async start(): Promise<void> {
     const flags =
-      `start --url 127.0.0.1:${this.port} --no-p2p --require-auth --node-acp-enable true ` +
+      `start --url 127.0.0.1:${this.port} ${this.network} --require-auth --node-acp-enable true ` +
       `--identity admin.json --document-acp-type local --oidc-issuer ${this.issuer} ` +
       `--oidc-audience defradb --allowed-origins http://127.0.0.1:${this.pagePort}`;
     const child = spawn(PROGRAM, [...flags.split(" "), "--rootdir", this.root], this.options());

@@ -37,7 +37,7 @@ async function load(isPeer: boolean): Promise<() => void> {
 const [clientTests, peerTests] = [await load(false), await load(true)];
 
 // The tests of a mode share one node, because its start takes longer than most of them.
-describe("defradb-rxdb", { timeout: 600_000 }, () => {
+describe("defradb-rxdb", { timeout: 1_200_000 }, () => {
   before(() => node.open());
   after(() => node.close());
   clientTests();

@@ -98,6 +98,16 @@ export default function userTests(): void {
       });
     }
 
+    it("syncs in a tab with a valid token while that of the leading tab has expired", async (t) => {
+      const { type, leader, follower } = await twoTabsOfAnn(t);
+
+      await call(leader, "logIn", node.oidcToken("ann", -3600));
+      await call(follower, "insert", "a");
+      await call(follower, "sync");
+
+      assert.deepEqual(await writers(type), ["ann"]);
+    });
+
     it("neither loads nor drops documents as another user, and accepts a refreshed token", async (t) => {
       const type = await addType();
       let token = node.oidcToken("ann");

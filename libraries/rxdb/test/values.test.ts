@@ -60,7 +60,7 @@ export default function valueTests(): void {
       await ann.sync();
       const directives = '@decimal(fields: ["price"]) @logical(field: "born", type: "date")';
       await node.call("POST", "schema", `extend type ${type} ${directives}`);
-      const values = { price: "12345678901234567890.10", born: "2000-01-02T00:00:00Z" };
+      const values = { price: "12345678901234567890.10", born: "2000-01-02T00:00:00.000Z" };
 
       for (const edit of [values, { price: "free" }, { born: "2001-01-01T12:00:00Z" }]) {
         await ann.patch("a", edit);
@@ -74,6 +74,20 @@ export default function valueTests(): void {
         "rejected born",
         "rejected price",
       ]);
+    });
+
+    it("keeps the writer's spelling of a time, and gives others that of toISOString", async (t) => {
+      const { ann, bob } = await twoDevices(t, "at: DateTime", { properties: { at: TEXT } });
+
+      await ann.patch("a", { at: "2030-03-01T00:00:00+00:00" });
+      await ann.sync();
+      await bob.sync();
+      await bob.vote("a");
+      await bob.sync();
+      await ann.sync();
+
+      const times = [(await ann.all())[0]?.at, (await bob.all())[0]?.at];
+      assert.deepEqual(times, ["2030-03-01T00:00:00+00:00", "2030-03-01T00:00:00.000Z"]);
     });
 
     it("rejects a local value that would be altered", async (t) => {

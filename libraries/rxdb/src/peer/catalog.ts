@@ -1,6 +1,6 @@
 import type { RxCollection } from "rxdb";
 import { isEqual } from "../values.js";
-import { messageOf } from "./errors.js";
+
 import type { Signer } from "./identity.js";
 import { PEER } from "./mark.js";
 import { Mirror, pagesOf } from "./mirror.js";
@@ -150,11 +150,11 @@ export class Catalog {
     }
   }
 
-  /** Makes all further writes fail. */
-  close(cause: unknown): void {
+  /** Makes all further writes fail, or without a cause wait for the next peer. */
+  close(cause: string | undefined): void {
     this.isClosed = true;
     for (const { gate } of this.members) {
-      gate.next(new Error(messageOf(cause)));
+      gate.next(cause === undefined ? undefined : new Error(cause));
     }
   }
 

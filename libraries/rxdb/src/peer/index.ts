@@ -1,4 +1,5 @@
 import { getAllCollectionDocuments, type RxCollection, type RxDatabase } from "rxdb";
+import { startRun } from "../lifetime.js";
 import { OtherUserError } from "../login.js";
 import { pause } from "../pause.js";
 import { REMOVED, RemovalWatch } from "../removal.js";
@@ -23,7 +24,7 @@ export type {
 } from "./options.js";
 export { withDefraDBPeer } from "./storage.js";
 
-const OPTIONS = ["database", "nodes", "browsers", "identity", "iceServers"];
+const OPTIONS = ["database", "nodes", "browsers", "identity", "iceServers", "persist"];
 
 /** The features that users may expect behind an option. */
 const UNSUPPORTED: [RegExp, string][] = [
@@ -34,13 +35,13 @@ const UNSUPPORTED: [RegExp, string][] = [
   [/lens/i, "lenses"],
 ];
 
-const MIGRATION_MS = 15_000;
+const EVICTED = "the browser has removed the storage; reload the page";
 
-const running = new WeakSet<RxDatabase>();
+const MIGRATION_MS = 15_000;
 
 /**
  * Starts the peer of a database in this tab, and returns without waiting for the network. Call it
- * once, after the collections were added.
+ * after the collections were added, and again only after `stop()`.
  */
 export async function startDefraDBPeer(options: PeerOptions): Promise<Peer> {
   requireKnown(options);
@@ -52,32 +53,21 @@ export async function startDefraDBPeer(options: PeerOptions): Promise<Peer> {
   const database: RxDatabase = options.database;
   const members = await membersOf(database);
   await requireMigrated(database, members);
-  const removal = RemovalWatch.of(database);
-  if (await removal.check()) {
+  if (await RemovalWatch.of(database).check()) {
     throw new Error(REMOVED);
   }
-  if (running.has(database)) {
-    throw new Error("the database has a peer in this tab; to start another, open it again");
-  }
-  running.add(database);
-  let peer: TabPeer | undefined;
-  try {
-    const store = await Store.open(database.name, () => void peer?.lose());
+  const collections = members.map(({ collection }) => collection);
+  const refusal = "the database has a peer in this tab; stop it before another starts";
+  return startRun(database, collections, refusal, async () => {
+    let peer: TabPeer | undefined;
+    const store = await Store.open(database.name, () => void peer?.close(EVICTED));
     if (did !== undefined) {
       await requireOwner(store, did);
     }
-    const started = new TabPeer(store, members, nodes, options);
-    peer = started;
-    for (const owner of [database, ...members.map(({ collection }) => collection)]) {
-      owner.onClose.push(() => started.stop());
-    }
-    await started.start();
-    removal.removed$.subscribe(() => void started.lose(REMOVED));
-    return started;
-  } catch (error) {
-    running.delete(database);
-    throw error;
-  }
+    peer = new TabPeer(store, members, nodes, options);
+    await peer.start();
+    return peer;
+  });
 }
 
 /** Closes the store and throws if it belongs to another identity. */

@@ -164,8 +164,8 @@ export class Link {
     connection: Connection | undefined,
     requests: typeof this.requests,
   ) {
-    const error = messageOf(cause);
     const isOffline = connection?.status !== "open" && !(cause instanceof UnsupportedError);
+    const error = isOffline && connection ? "the connection was lost" : messageOf(cause);
     this.prepared = undefined;
     this.publish(isOffline ? "offline" : "failed", error);
     for (const done of requests) {

@@ -7,9 +7,8 @@ import {
   type RxStorageDefaultCheckpoint,
 } from "rxdb";
 import type { Instance, Stored } from "../instance.js";
-import { DOC_ID } from "../local.js";
 import { breathe } from "../pause.js";
-import { changedFields, isSameDocument, pick, type Values } from "../values.js";
+import { changedFields, DOC_ID, isSameDocument, pick, type Values } from "../values.js";
 import { messageOf } from "./errors.js";
 import type { Loss } from "./loss.js";
 import { markOf, PEER, type Writer, writerOf } from "./mark.js";
@@ -48,6 +47,8 @@ export interface Slot {
   holder: StoredDocument | undefined;
   /** The properties that RxDB must show; null for no document. */
   values: Values | null;
+  /** The values of required fields that the active document lacks. */
+  standIns?: Values;
   /** Why an active document of the key is not shown. */
   fault?: string;
 }
@@ -198,19 +199,29 @@ export class Mirror {
           type,
           ids.map((id) => view.storedKey(id)),
         );
-    return ids.map((id, index) => {
-      const candidates = found[index] ?? [];
-      const slot: Slot = { id, shown: shown.get(id), candidates, holder: undefined, values: null };
-      try {
-        const [holder, other] = view.holders(id, candidates);
-        slot.holder = holder;
-        slot.fault = other && `the document ${other.docID} has the same key, and is not shown`;
-        slot.values = holder ? view.show(holder) : null;
-      } catch (error) {
-        slot.fault = messageOf(error);
-      }
-      return slot;
-    });
+    return Promise.all(
+      ids.map(async (id, index) => {
+        const candidates = found[index] ?? [];
+        const slot: Slot = {
+          id,
+          shown: shown.get(id),
+          candidates,
+          holder: undefined,
+          values: null,
+        };
+        try {
+          const [holder, other] = view.holders(id, candidates);
+          slot.holder = holder;
+          slot.fault = other && `the document ${other.docID} has the same key, and is not shown`;
+          slot.standIns =
+            holder && (await view.standIns(holder, this.valuesOf(slot.shown) ?? undefined));
+          slot.values = holder ? view.show(holder, slot.standIns) : null;
+        } catch (error) {
+          slot.fault = messageOf(error);
+        }
+        return slot;
+      }),
+    );
   }
 
   /** Returns whether RxDB has what it must show. */
@@ -361,7 +372,7 @@ export class Mirror {
   ): PeerProblem {
     const show = (document: StoredDocument) => {
       try {
-        return document.isDeleted ? null : this.view.show(document);
+        return document.isDeleted ? null : this.view.show(document, null);
       } catch {
         return null; // the document is reported as skipped
       }

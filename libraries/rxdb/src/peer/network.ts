@@ -13,6 +13,7 @@ import { messageOf, UnsupportedError } from "./errors.js";
 import type { Route } from "./link.js";
 import { BLOCK_PARTS, FLEET, HEAD_EXCHANGE, PULL, SUB_DAG } from "./messages.js";
 import type { Server } from "./server.js";
+import { watched } from "./stream.js";
 
 const DIAL_MS = 20_000;
 const HOP = "/libp2p/circuit/relay/0.2.0/hop";
@@ -57,6 +58,20 @@ export function parseBrowsers(texts: string[]): { ids: string[]; error?: string 
   };
 }
 
+function withoutPath(address: Multiaddr): Multiaddr {
+  return multiaddr(`${address}`.replace(/\/http-path\/[^/]+/, ""));
+}
+
+/** The transport of js-libp2p does not accept an address with `http-path`, and drops its last slash. */
+function webSocketsBelowPaths(components: Parameters<ReturnType<typeof webSockets>>[0]) {
+  const transport = webSockets()(components);
+  const [accepted, dial] = [transport.dialFilter.bind(transport), transport.dial.bind(transport)];
+  transport.dialFilter = (all) => all.filter((it) => accepted([withoutPath(it)]).length > 0);
+  transport.dial = (address, options) =>
+    dial(multiaddr(`${address}`.replace(/%2F(?=\/p2p\/)/i, "%2F%2F")), options);
+  return transport;
+}
+
 /** The connections of the one tab that talks to peers. It admits only allowed peers. */
 export class Network {
   private browsers = new Set<string>();
@@ -77,9 +92,14 @@ export class Network {
     const libp2p = await network.create(peerKey, iceServers);
     network.libp2p = libp2p;
     const serve = (protocol: string, respond: (stream: Stream) => Promise<void>) =>
-      libp2p.handle(protocol, (stream) => respond(stream).catch((error) => stream.abort(error)), {
-        maxInboundStreams: STREAMS_MAX,
-      });
+      libp2p.handle(
+        protocol,
+        (stream, connection) =>
+          respond(watched(stream, connection)).catch((error) => stream.abort(error)),
+        {
+          maxInboundStreams: STREAMS_MAX,
+        },
+      );
     await serve(PULL, (stream) => server.pull(stream));
     await serve(BLOCK_PARTS, (stream) => server.part(stream));
     await serve(SUB_DAG, (stream) => server.blocks(stream));
@@ -100,7 +120,7 @@ export class Network {
     return createLibp2p({
       privateKey: privateKeyFromRaw(peerKey),
       transports: [
-        webSockets(),
+        webSocketsBelowPaths,
         webRTC({ rtcConfiguration: () => ({ iceServers }) }),
         (components: Parameters<typeof relayFactory>[0]) => {
           const transport = relayFactory(components);
@@ -110,6 +130,8 @@ export class Network {
       ],
       connectionEncrypters: [noise()],
       streamMuxers: [yamux()],
+      // On a slow link, a ping waits behind a large value. The streams detect a silent peer instead.
+      connectionMonitor: { abortConnectionOnPingFailure: false },
       connectionGater: {
         denyDialMultiaddr: () => false, // the application has named the address
         denyDialPeer: isDenied,
@@ -143,7 +165,17 @@ export class Network {
 
   private dial(addresses: Multiaddr[], stopped: AbortSignal): Promise<Connection> {
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(DIAL_MS)]);
-    return this.libp2p.dial(addresses, { signal });
+    return this.libp2p.dial(addresses, { signal }).catch((error) => {
+      const address = `${addresses[0]}`;
+      if (address.includes("/p2p-circuit")) {
+        throw new Error("the browser is not online, or cannot be reached");
+      }
+      throw new Error(
+        /identity key/.test(messageOf(error))
+          ? `${address}: the node has another peer ID`
+          : `${address} is unreachable`,
+      );
+    });
   }
 
   routeToNode(id: string): Route {
@@ -184,7 +216,7 @@ export class Network {
     }
     return this.relay?.reservationStore.addRelay(remotePeer, "configured").then(
       () => undefined,
-      (error) => `the node does not introduce this browser: ${messageOf(error)}`,
+      () => "the node does not introduce this browser: its relay may be full",
     );
   }
 
@@ -196,7 +228,9 @@ export class Network {
         if (open === undefined && relays.length === 0) {
           throw new Error("no node is connected that could introduce the browser");
         }
-        const addresses = relays.map((it) => it.encapsulate(`/p2p-circuit/webrtc/p2p/${id}`));
+        const addresses = relays.map((it) =>
+          withoutPath(it).encapsulate(`/p2p-circuit/webrtc/p2p/${id}`),
+        );
         return (
           open ??
           this.dial(addresses, signal).catch((error) => this.open(id) ?? Promise.reject(error))

@@ -20,6 +20,8 @@ export interface PeerOptions {
   identity?: Identity;
   /** STUN and TURN servers for browsers in different networks. None by default. */
   iceServers?: RTCIceServer[];
+  /** Whether to request persistent storage, for which Firefox asks the user; true by default. */
+  persist?: boolean;
 }
 
 /** `offline`: the peer cannot be reached. `failed`: it can, but the sync fails. Both are retried. */
@@ -81,7 +83,7 @@ export interface Peer {
   /** Returns the CIDs of a document's newest commits; none if the document is unknown. */
   heads(docID: string): Promise<string[]>;
   dismiss(problem: PeerProblem): Promise<void>;
-  /** Ends the peer in this tab, as closing the database does. Later writes fail. */
+  /** Ends the sync in this tab. Later writes are committed, and sent after the next start. */
   stop(): Promise<void>;
 }
 

@@ -3,11 +3,12 @@ import { peerIdFromPrivateKey } from "@libp2p/peer-id";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import type { RxCollection } from "rxdb";
 import { BehaviorSubject, distinctUntilChanged, filter, type Observable, of, Subject } from "rxjs";
+import { persistence } from "../lifetime.js";
 import { pause } from "../pause.js";
+import { type Message, Tabs } from "../tabs.js";
 import { isEqual, type Values } from "../values.js";
 import { Catalog, type Member } from "./catalog.js";
 import { cidsOf } from "./document.js";
-import { Election } from "./election.js";
 import { messageOf } from "./errors.js";
 import { signerOf } from "./identity.js";
 import { type Context, Leader } from "./leader.js";
@@ -24,14 +25,7 @@ import { hashOfSum, Replica } from "./replica.js";
 import { recorderOf } from "./storage.js";
 import type { Store } from "./store.js";
 
-/** The messages between the tabs of a database. */
-type Message =
-  | { type: "ping" }
-  | { type: "elected" }
-  | { type: "links"; links: LinkStatus[] }
-  | { type: "saved"; hasCommits: boolean }
-  | { type: "sync"; id: string }
-  | { type: "synced"; id: string; error?: string };
+const STOPPED = "the peer has stopped";
 
 const RETRY_MS = 5000;
 
@@ -52,14 +46,17 @@ export class TabPeer implements Peer {
   private readonly browsers = new BehaviorSubject<string[]>([]);
   private readonly changed = new Subject<boolean>();
   private readonly context: Context;
-  private readonly channel: BroadcastChannel;
-  private readonly election: Election;
-  private readonly requests = new Map<string, (error?: string) => void>();
+  private readonly tabs: Tabs;
+
+  /** After a stop, the peer still commits and shows writes, until it is closed. */
   private readonly stopped = new AbortController();
+  private readonly closed = new AbortController();
+  private competed: Promise<unknown> = Promise.resolve();
   private refreshed = new AbortController();
   private ended: Promise<unknown> = Promise.resolve();
-  private leader: Leader | undefined;
+
   private links: LinkStatus[] = [];
+  private end: Pick<PeerStatus, "state" | "error" | "peers"> | undefined;
   private isPersistent = false;
   private faults: { storage?: string; network?: string; browsers?: string } = {};
 
@@ -85,19 +82,21 @@ export class TabPeer implements Peer {
       browsers$: this.browsers.pipe(distinctUntilChanged<string[]>(isEqual)),
       changed$: this.changed,
     };
-    this.channel = new BroadcastChannel(name);
-    this.channel.onmessage = ({ data }) => {
-      // The tabs that sync other types have a leader of their own.
-      if (data.type === "saved" || data.group === this.context.catalog.group) {
-        this.handle(data);
-      }
-    };
-    this.election = new Election(
-      `${name}/${this.context.catalog.group}`,
+    const { group } = this.context.catalog;
+    this.tabs = new Tabs(
+      {
+        channel: name,
+        lock: `${name}/${group}`,
+        marks: { group },
+        // The tabs that sync other types have a leader of their own.
+        accepts: (message) => message.type === "saved" || message.group === group,
+        ping: "ping",
+        report: "links",
+      },
       (term) => this.lead(term),
-      () => this.post({ type: "ping" }),
+      (message) => this.receive(message),
     );
-    replica.saved$.subscribe((hasCommits) => this.post({ type: "saved", hasCommits }));
+    replica.saved$.subscribe((hasCommits) => this.tabs.post({ type: "saved", hasCommits }));
   }
 
   /** Shows the stored commits, and starts to sync. */
@@ -109,15 +108,12 @@ export class TabPeer implements Peer {
     });
     this.stopped.signal.addEventListener("abort", () => subscription.unsubscribe());
     await this.refresh();
-    // Firefox asks the user, so the result may never come.
-    void navigator.storage?.persist?.().then(
-      (isPersistent) => {
-        this.isPersistent = isPersistent;
-        this.refreshed.abort();
-      },
-      () => {},
-    );
-    this.ended = Promise.all([this.election.run(this.stopped.signal), this.refreshAlways()]);
+    void persistence(this.options.persist).then((isPersistent) => {
+      this.isPersistent = isPersistent;
+      this.refreshed.abort();
+    });
+    this.competed = this.tabs.compete(this.stopped.signal);
+    this.ended = Promise.all([this.competed, this.refreshAlways()]);
   }
 
   private allow({ ids, error }: ReturnType<typeof parseBrowsers>): void {
@@ -128,12 +124,8 @@ export class TabPeer implements Peer {
 
   async sync(): Promise<void> {
     await this.refresh();
-    this.requireRunning();
-    const error = await new Promise<string | undefined>((resolve) => {
-      const id = crypto.randomUUID();
-      this.requests.set(id, resolve);
-      this.post({ type: "sync", id });
-    });
+    this.stopped.signal.throwIfAborted();
+    const error = await this.tabs.sync();
     await this.refresh();
     const fault = error ?? this.faults.storage;
     if (fault !== undefined) {
@@ -158,29 +150,20 @@ export class TabPeer implements Peer {
     await this.context.replica.save([], [], [id]);
   }
 
-  stop(): Promise<void> {
-    return this.end("offline", "the peer has stopped");
+  async stop(): Promise<void> {
+    this.halt("offline", STOPPED);
+    await this.competed;
   }
 
-  /** Ends the peer because its store is gone. */
-  lose(cause = "the browser has removed the storage; reload the page"): Promise<void> {
-    return this.end("failed", cause);
-  }
-
-  private async end(state: PeerState, cause: string): Promise<void> {
-    if (!this.stopped.signal.aborted) {
-      this.status.next({ ...this.statusOf(this.status.value), state, error: cause, peers: [] });
-      this.context.catalog.close(new Error(cause));
-      this.stopped.abort(new Error(cause));
+  async close(failure?: string): Promise<void> {
+    if (!this.closed.signal.aborted) {
+      this.halt(failure === undefined ? "offline" : "failed", failure ?? STOPPED);
+      this.context.catalog.close(failure);
+      this.closed.abort();
       this.refreshed.abort();
-      for (const done of this.requests.values()) {
-        done(cause);
-      }
       this.ended = this.ended
         .then(() => this.context.replica.transact(async () => this.store.close()))
-        .then(() => {
-          this.channel.close();
-        });
+        .then(() => this.tabs.close(STOPPED));
     }
     await this.ended;
   }
@@ -189,8 +172,11 @@ export class TabPeer implements Peer {
     return this.stopped.signal.aborted;
   }
 
-  private requireRunning(): void {
-    this.stopped.signal.throwIfAborted();
+  private halt(state: PeerState, error: string): void {
+    this.end = { state, error, peers: [] };
+    this.stopped.abort(new Error(error));
+    this.status.next(this.statusOf(this.status.value));
+    this.tabs.fail(error);
   }
 
   private recorderOf(collection: RxCollection) {
@@ -202,78 +188,42 @@ export class TabPeer implements Peer {
   }
 
   private async lead(term: AbortSignal): Promise<void> {
-    const leader = new Leader(this.context, () =>
-      this.post({ type: "links", links: leader.statuses }),
-    );
+    const leader = new Leader(this.context, () => this.tabs.report());
     try {
       await leader.start();
-      this.leader = leader;
       this.faults.network = undefined;
-      this.post({ type: "elected" });
-      while (!term.aborted) {
-        await pause(3_600_000, term);
-      }
+      const leadership = { report: () => ({ links: leader.statuses }), sync: () => leader.sync() };
+      await this.tabs.serve(leadership, async () => {
+        this.tabs.report();
+        while (!term.aborted) {
+          await pause(3_600_000, term);
+        }
+      });
     } catch (error) {
       this.faults.network = messageOf(error);
       this.refreshed.abort();
-      for (const id of this.requests.keys()) {
-        this.handle({ type: "synced", id, error: this.faults.network });
-      }
+      this.tabs.fail(this.faults.network);
       await pause(RETRY_MS, term);
     }
-    this.leader = undefined;
     await leader.stop();
   }
 
-  /** Sends a message to all tabs, including this one. */
-  private post(message: Message): void {
-    if (!this.stopped.signal.aborted) {
-      this.channel.postMessage({ ...message, group: this.context.catalog.group });
-      this.handle(message);
-    }
-  }
-
-  private handle(message: Message): void {
-    switch (message.type) {
-      case "ping":
-        if (this.leader !== undefined) {
-          this.post({ type: "links", links: this.leader.statuses });
-        }
-        break;
-      case "elected":
-        for (const id of this.requests.keys()) {
-          this.post({ type: "sync", id });
-        }
-        break;
-      case "links":
-        this.election.noteLeader();
-        if (!isEqual(this.links, message.links)) {
-          this.links = message.links;
-          this.refreshed.abort();
-        }
-        break;
-      case "saved":
-        this.changed.next(message.hasCommits);
-        this.refreshed.abort();
-        break;
-      case "sync":
-        void this.leader
-          ?.sync()
-          .then((error) => this.post({ type: "synced", id: message.id, error }));
-        break;
-      case "synced":
-        this.requests.get(message.id)?.(message.error);
-        this.requests.delete(message.id);
-        break;
+  private receive(message: Message): void {
+    if (message.type === "saved") {
+      this.changed.next(message.hasCommits === true);
+      this.refreshed.abort();
+    } else if (!isEqual(this.links, message.links)) {
+      this.links = message.links as LinkStatus[];
+      this.refreshed.abort();
     }
   }
 
   /** Follows the store. A closed tab may not have reported its last commit, so it also polls. */
   private async refreshAlways(): Promise<void> {
-    const { signal } = this.stopped;
+    const { signal } = this.closed;
     while (!signal.aborted) {
       await pause(RETRY_MS, this.refreshed.signal);
-      if (this.leader === undefined) {
+      if (!this.tabs.isLeading) {
         await this.publish().catch(() => {}); // the refresh reports the failure
         await pause(FOLLOWER_DELAY_MS, signal);
       }
@@ -284,7 +234,7 @@ export class TabPeer implements Peer {
 
   /** Brings RxDB, the status and the problems up to date. */
   private async refresh(): Promise<void> {
-    if (this.isStopped) {
+    if (this.closed.signal.aborted) {
       return;
     }
     const { catalog } = this.context;
@@ -298,9 +248,7 @@ export class TabPeer implements Peer {
     } catch (error) {
       this.faults.storage = messageOf(error);
     }
-    await this.publish().catch(
-      () => this.isStopped || this.status.next(this.statusOf(this.status.value)),
-    );
+    await this.publish().catch(() => this.status.next(this.statusOf(this.status.value)));
   }
 
   private async publish(): Promise<void> {
@@ -311,7 +259,7 @@ export class TabPeer implements Peer {
       store.problems(),
       ...[...this.context.nodes.keys()].map((node) => store.countOwedTo(node)),
     ]);
-    if (!this.isStopped) {
+    if (!this.closed.signal.aborted) {
       const status = this.statusOf({
         unconfirmed: totals.unconfirmed + uncommitted,
         pending: Math.max(...owed),
@@ -331,6 +279,15 @@ export class TabPeer implements Peer {
     const error = fault ?? best?.error ?? this.faults.browsers;
     const state = fault === undefined ? (best?.state ?? "connecting") : "failed";
     const { isPersistent, links: peers } = this;
-    return { state, ...(error && { error }), unconfirmed, pending, problems, isPersistent, peers };
+    return {
+      state,
+      ...(error && { error }),
+      unconfirmed,
+      pending,
+      problems,
+      isPersistent,
+      peers,
+      ...this.end,
+    };
   }
 }

@@ -1,8 +1,8 @@
 import type { BulkWriteRow, RxStorageWriteError } from "rxdb";
 import { type Instance, rejection, type Stored } from "../instance.js";
-import { DOC_ID } from "../local.js";
 import { breathe } from "../pause.js";
 import type { Values } from "../values.js";
+import { DOC_ID } from "../values.js";
 import { messageOf } from "./errors.js";
 import type { Signer } from "./identity.js";
 import type { Mirror, Slot } from "./mirror.js";
@@ -60,7 +60,7 @@ export class Recorder {
           const change = await this.commit(slot, row.document);
           const document = change?.document ?? slot.holder;
           const isShown = document !== undefined && !row.document._deleted;
-          const values = isShown ? mirror.view.show(document) : row.document;
+          const values = isShown ? mirror.view.show(document, slot.standIns) : row.document;
           accepted.set(documentId, [row, mirror.documentOf(row.document, values)]);
           changes.push(...(change ? [change] : []));
         } catch (error) {

@@ -4,32 +4,75 @@ import { join, Reader } from "./bytes.js";
 /** The longest time for which a peer may send nothing. */
 const IDLE_MS = 60_000;
 
+/** A large message is written in pieces, each of which counts as progress. */
+const PIECE_BYTES = 64 << 10;
+
 /** Above the limit of every message in the protocols. */
 const MESSAGE_BYTES_MAX = 6 << 20;
 
+/** How often a wait is extended while other streams of its connection make progress. */
+const EXTENSIONS_MAX = 30;
+
+const connections = new WeakMap<Stream, Connection>();
+
+/** The number of events that have shown that the peer of a connection sends or reads. */
+const progress = new WeakMap<Connection, number>();
+
+/** Lets a stream wait for the other streams of its connection, which may fill a slow link. */
+export function watched(stream: Stream, connection: Connection): Stream {
+  connections.set(stream, connection);
+  noteProgress(stream);
+  return stream;
+}
+
+function noteProgress(stream: Stream): void {
+  const connection = connections.get(stream) as Connection;
+  progress.set(connection, (progress.get(connection) ?? 0) + 1);
+}
+
+/** Waits for the peer, and ends the connection if nothing moves on it. */
+async function unlessSilent<T>(stream: Stream, wait: Promise<T>): Promise<T> {
+  const connection = connections.get(stream) as Connection;
+  let [seen, extensions] = [progress.get(connection), 0];
+  const timer = setInterval(() => {
+    if (seen === progress.get(connection)) {
+      connection.abort(new Error("the peer is silent"));
+    } else if (extensions++ === EXTENSIONS_MAX) {
+      stream.abort(new Error("the peer has not responded in time"));
+    }
+    seen = progress.get(connection);
+  }, IDLE_MS);
+  const result = await wait.finally(() => clearInterval(timer));
+  noteProgress(stream);
+  return result;
+}
+
 /** Writes bytes, and waits while the peer does not read. */
 export async function send(stream: Stream, bytes: Uint8Array): Promise<void> {
-  if (!stream.send(bytes)) {
-    await stream.onDrain({ signal: AbortSignal.timeout(IDLE_MS) });
+  for (let start = 0; start < bytes.length; start += PIECE_BYTES) {
+    if (!stream.send(bytes.subarray(start, start + PIECE_BYTES))) {
+      await unlessSilent(stream, stream.onDrain());
+    }
   }
 }
 
 /** Ends this side's direction of a stream. */
 export function closeWrite(stream: Stream): Promise<void> {
-  return stream.close({ signal: AbortSignal.timeout(IDLE_MS) });
+  return unlessSilent(stream, stream.close());
 }
 
 async function* chunks(stream: Stream): AsyncGenerator<Uint8Array> {
-  const start = () => setTimeout(() => stream.abort(new Error("the peer is silent")), IDLE_MS);
-  let timer = start();
+  const source = stream[Symbol.asyncIterator]();
   try {
-    for await (const chunk of stream) {
-      clearTimeout(timer);
-      timer = start();
-      yield chunk.subarray();
+    for (
+      let next = await unlessSilent(stream, source.next());
+      !next.done;
+      next = await unlessSilent(stream, source.next())
+    ) {
+      yield next.value.subarray();
     }
   } finally {
-    clearTimeout(timer);
+    await source.return?.(undefined);
   }
 }
 
@@ -83,7 +126,17 @@ export async function exchange<T>(
   read: (stream: Stream) => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  const stream = await connection.newStream(protocol, { signal: AbortSignal.timeout(IDLE_MS) });
+  const seen = progress.get(connection);
+  const opened = connection.newStream(protocol, { signal: AbortSignal.timeout(IDLE_MS) });
+  const stream = watched(
+    await opened.catch((error) => {
+      if (error?.name === "TimeoutError" && seen === progress.get(connection)) {
+        connection.abort(error);
+      }
+      throw error;
+    }),
+    connection,
+  );
   const reset = () => stream.abort(new Error("the request has ended"));
   signal?.addEventListener("abort", reset);
   try {

@@ -2,6 +2,7 @@ import { sha1 } from "@noble/hashes/legacy.js";
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import * as cbor from "cborg";
 import { code as RAW } from "multiformats/codecs/raw";
+import { canonicalTime } from "../time.js";
 import { cidOf } from "./block.js";
 import { compareBytes, join, utf8 } from "./bytes.js";
 import { type FieldType, Kind, type Type } from "./type.js";
@@ -21,8 +22,6 @@ const FIRST_NILLABLE_LIST = 18;
 const NAMESPACE = hexToBytes("c94acbfadd5340d097f329ce16c333fc");
 const DOC_ID = /^bae-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const DECIMAL = /^-?(0|[1-9]\d{0,999})(\.\d{1,1000})?$/;
-const TIME =
-  /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:[.,](\d{1,9})0*)?(Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/;
 
 /** Every `number` is a float, and every integer a `bigint`. */
 const ENCODING: cbor.EncodeOptions = {
@@ -129,15 +128,6 @@ function shortestSingle(value: number): number | undefined {
     }
   }
   return undefined;
-}
-
-export function canonicalTime(text: string): string | undefined {
-  const [, seconds = "", fraction = "", offset = ""] = TIME.exec(text) ?? [];
-  const isOnCalendar = new Date(`${seconds}Z`).toJSON()?.startsWith(seconds);
-  const digits = fraction.replace(/0+$/, "");
-  return seconds && isOnCalendar
-    ? seconds + (digits && `.${digits}`) + (offset.endsWith("00:00") ? "Z" : offset)
-    : undefined;
 }
 
 /** Returns the bytes from which a DocID is derived, without the collection's ID. */

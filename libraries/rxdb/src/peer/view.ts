@@ -1,14 +1,15 @@
 import { hexToBytes } from "@noble/hashes/utils.js";
 import type { RxCollection } from "rxdb";
 import { Layout } from "../layout.js";
-import { DOC_ID, fieldNamesOf } from "../local.js";
-import { isSameValue, type Values } from "../values.js";
+import { standInsOf } from "../strategies.js";
+import { shownTime } from "../time.js";
+import { DOC_ID, fieldNamesOf, isSameValue, pick, type Values } from "../values.js";
 import { identify } from "./author.js";
 import { valuesOf } from "./document.js";
 import { dataOf, keyOf } from "./replica.js";
 import type { StoredDocument } from "./store.js";
 import { type FieldType, GENERATION, hasGenerations, Kind, type Type } from "./type.js";
-import { canonicalTime, decodeValue, elementKind, toCbor } from "./value.js";
+import { decodeValue, elementKind, isNull, toCbor } from "./value.js";
 
 const INTERNAL = ["_attachments", "_deleted", "_meta", "_rev"];
 
@@ -28,7 +29,7 @@ export class View {
 
   /** Throws if the two schemas do not fit. */
   constructor(
-    collection: RxCollection,
+    private readonly collection: RxCollection,
     readonly type: Type,
   ) {
     const schema = collection.schema.jsonSchema;
@@ -76,16 +77,29 @@ export class View {
     return holders.sort((one, other) => Number(isDerived(other)) - Number(isDerived(one)));
   }
 
-  /** Returns the properties that RxDB shows of a document. Throws if they would not be exact. */
-  show(document: StoredDocument): Values {
+  /** Returns values for the required fields that a document lacks. A shown stand-in stays. */
+  async standIns(document: StoredDocument, shown: Values | undefined): Promise<Values> {
+    const names = this.layout.unset((name) => !isNull(document.fields.get(name)?.data));
+    const kept = pick(
+      shown ?? {},
+      names.filter((name) => !document.fields.has(name)),
+    );
+    const missing = names.filter((name) => !(name in kept));
+    const stored = () => valuesOf(document, this.type, [...this.type.fields.keys()]);
+    return missing.length === 0
+      ? kept
+      : { ...(await standInsOf(this.collection, stored(), missing)), ...kept };
+  }
+
+  /**
+   * Returns the properties that RxDB shows of a document. Throws if they would not be exact.
+   *
+   * @param standIns as for {@link Layout.decode}
+   */
+  show(document: StoredDocument, standIns: Values | null = {}): Values {
     const { docID } = document;
     const values = valuesOf(document, this.type, this.fieldNames);
-    for (const name of this.fieldNames.filter(
-      (it) => this.type.fields.get(it)?.kind === Kind.DATE_TIME,
-    )) {
-      values[name] &&= withMilliseconds(values[name] as string);
-    }
-    const { version } = this.layout.decode(docID, values);
+    const { version } = this.layout.decode(docID, values, standIns);
     return this.hasDocID ? { ...version.values, [DOC_ID]: docID } : version.values;
   }
 
@@ -127,17 +141,9 @@ export class View {
   }
 }
 
-/** RxDB compares times as text, so they need the three digits that `toISOString` writes. */
-function withMilliseconds(time: string): string {
-  return time.replace(
-    /(?<=T\d\d:\d\d:\d\d)(?:\.(\d+))?/,
-    (_, digits = "") => `.${digits.padEnd(3, "0")}`,
-  );
-}
-
 /** A query for the written text would not find a time that is shown in another form. */
 function requireShownTime(name: string, time: string): void {
-  const shown = withMilliseconds(canonicalTime(time) ?? "");
+  const shown = shownTime(time);
   if (shown !== time) {
     throw new Error(`${name}: write the time as ${shown ? `"${shown}"` : "toISOString does"}`);
   }

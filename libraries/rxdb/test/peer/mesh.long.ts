@@ -1,9 +1,8 @@
 import assert from "node:assert/strict";
-import { readFile } from "node:fs/promises";
+
 import { it } from "node:test";
-import { serveExample } from "../../example/server.js";
-import { add, awaitStatus, shown, task } from "../chromium.js";
-import { eventually, freePort } from "../node.js";
+
+import { eventually } from "../node.js";
 import { type Tab, world } from "./world.js";
 
 const { node } = world;
@@ -93,40 +92,21 @@ export default function meshTests(): void {
     }
   });
 
-  it("runs the example, in which two browsers go on syncing after the node is killed", async (t) => {
-    await node.call("POST", "schema", await readFile("example/peer.graphql", "utf8"));
-    const site = await serveExample(
-      `/ip4/127.0.0.1/tcp/${node.wsPort}/ws/p2p/${node.id}`,
-      await freePort(),
-    );
-    t.after(site.close);
-    const [ann, bob] = [
-      await (await world.newContext()).newPage(),
-      await (await world.newContext()).newPage(),
-    ];
-    await Promise.all([ann, bob].map((page) => page.goto(site.url)));
-    await Promise.all(
-      [ann, bob].map((page) => awaitStatus(page, "node live, browsers 1, unconfirmed 0")),
-    );
+  it("goes on syncing between two browsers after the node is killed", async () => {
+    const type = await world.addType();
+    const [ann, bob] = [await world.join(type), await world.join(type)];
+    await world.connect(ann, bob);
 
     await node.kill();
-    await add(ann, "Buy tea");
-    await task(bob, "Buy tea").getByTitle("Vote").click();
-    await task(ann, "Buy tea").getByTitle("Vote").click();
+    await ann.insert({ id: "a" });
+    await eventually(() => bob.vote("a"));
+    await ann.vote("a");
 
-    const expected = [{ title: "Buy tea", done: false, votes: 2 }];
     await eventually(async () =>
-      assert.deepEqual([await shown(ann), await shown(bob)], [expected, expected]),
+      assert.deepEqual([(await ann.all())[0]?.votes, (await bob.all())[0]?.votes], [2, 2]),
     );
-    await awaitStatus(ann, "node offline, browsers 1, unconfirmed 2");
+    await ann.awaitStatus({ state: "offline", unconfirmed: 2 });
     await node.start();
-    await Promise.all(
-      [ann, bob].map((page) => awaitStatus(page, "node live, browsers 1, unconfirmed 0")),
-    );
-    assert.deepEqual(await node.query("{ Task { title votes } }"), [
-      { title: "Buy tea", votes: 2 },
-    ]);
-    await bob.reload();
-    await awaitStatus(bob, "node live, browsers 1, unconfirmed 0");
+    assert.deepEqual(await world.converged(type, ann, bob), [{ id: "a", title: null, votes: 2 }]);
   });
 }

@@ -1,4 +1,5 @@
 // The application that the tests of the peer load into Chromium.
+import { replicateDefraDB, withDefraDB } from "defradb-rxdb";
 import { type Peer, type PeerOptions, startDefraDBPeer, withDefraDBPeer } from "defradb-rxdb/peer";
 import {
   addRxPlugin,
@@ -16,6 +17,9 @@ addRxPlugin(RxDBMigrationSchemaPlugin);
 
 export interface Settings extends Omit<PeerOptions, "database" | "browsers"> {
   type: string;
+  /** The node's HTTP API, which selects the client mode. */
+  url?: string;
+  required?: string[];
   browsers?: string[];
   /** Replaces or adds properties of the RxDB schema. */
   properties?: object;
@@ -28,7 +32,14 @@ export interface Settings extends Omit<PeerOptions, "database" | "browsers"> {
 type Values = Record<string, unknown>;
 
 export class App {
+  /** In the client mode, it is the replication, which has the common members. */
   peer!: Peer;
+  start!: () => Promise<Peer>;
+  /** The last status, also after the end of the sync. */
+  last: object | undefined;
+  readonly latest = (status: object) => {
+    this.last = status;
+  };
   database!: RxDatabase;
   items!: RxCollection<Values>;
   readonly browsers = new BehaviorSubject<string[]>([]);
@@ -42,12 +53,16 @@ export class App {
       primaryKey = "id",
       version = 0,
       otherType,
+      url,
+      required = [],
       ...options
     } = settings;
     const dexie = getRxStorageDexie();
     const storage = isPlain
       ? dexie
-      : withDefraDBPeer(dexie, { items: type, ...(otherType && { others: otherType }) });
+      : url
+        ? withDefraDB(dexie)
+        : withDefraDBPeer(dexie, { items: type, ...(otherType && { others: otherType }) });
     this.database = await createRxDatabase({
       name: "test",
       storage: wrappedValidateAjvStorage({ storage }),
@@ -56,7 +71,7 @@ export class App {
       version,
       type: "object",
       primaryKey,
-      required: [primaryKey],
+      required: [primaryKey, ...required],
       properties: {
         id: { type: "string", maxLength: 100 },
         docID: { type: "string", maxLength: 100 },
@@ -68,6 +83,7 @@ export class App {
     const migrate = ({ old, ...rest }: Values) => ({
       ...rest,
       votes: -1,
+      ...Object.fromEntries(required.map((name) => [name, 2])),
       ...(old ? { name: old } : {}),
     });
     const migrationStrategies = version === 0 ? undefined : { 1: migrate };
@@ -77,12 +93,13 @@ export class App {
       await this.database.addCollections({ others: { schema } });
     }
     this.browsers.next(browsers);
+    this.start = () =>
+      url
+        ? (replicateDefraDB({ url, collections: { [type]: this.items } }) as Promise<never>)
+        : startDefraDBPeer({ ...options, database: this.database, browsers: this.browsers });
     if (!isPlain) {
-      this.peer = await startDefraDBPeer({
-        ...options,
-        database: this.database,
-        browsers: this.browsers,
-      });
+      this.peer = await this.start();
+      this.peer.status$.subscribe(this.latest);
     }
   }
 

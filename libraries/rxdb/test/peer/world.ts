@@ -6,6 +6,7 @@ import { createServer } from "node:http";
 import { type AddressInfo, connect, createServer as createTcpServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { Transform } from "node:stream";
 import { promisify } from "node:util";
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { bundle, launch } from "../chromium.js";
@@ -13,6 +14,9 @@ import { eventually, freePort, listen, PROGRAM } from "../node.js";
 import type { App, Settings } from "./site.js";
 
 declare const app: App;
+
+export const MODES = ["client", "peer"] as const;
+export type Mode = (typeof MODES)[number];
 
 const ENVIRONMENT = { env: { ...process.env, DEFRA_KEYRING_SECRET: "test secret" } };
 
@@ -27,7 +31,14 @@ export class PeerNode {
 
   constructor(
     private readonly program = PROGRAM,
-    private readonly flags = ["--relay-service", "--no-mdns", "--document-acp-type", "local"],
+    private readonly flags = [
+      "--relay-service",
+      "--no-mdns",
+      "--document-acp-type",
+      "local",
+      "--allowed-origins",
+      "*",
+    ],
   ) {}
 
   get url(): string {
@@ -109,8 +120,11 @@ export class PeerNode {
 /** The link between one browser and the node, which a test can cut. */
 class Cable {
   isPlugged = true;
+  bytesPerMs = Number.POSITIVE_INFINITY;
+  connections = 0;
   private readonly sockets = new Set<Socket>();
   private readonly server = createTcpServer((near) => {
+    this.connections++;
     const far = connect(this.target, "127.0.0.1");
     for (const socket of [near, far]) {
       this.sockets.add(socket.setNoDelay());
@@ -122,10 +136,21 @@ class Cable {
           far.destroy();
         });
     }
-    return this.isPlugged ? near.pipe(far).pipe(near) : near.destroy();
+    return this.isPlugged
+      ? near.pipe(this.slowed()).pipe(far).pipe(this.slowed()).pipe(near)
+      : near.destroy();
   });
 
   constructor(private readonly target: number) {}
+
+  private slowed(): Transform {
+    return new Transform({
+      transform: (chunk, _, done) => {
+        const ms = chunk.length / this.bytesPerMs;
+        return ms === 0 ? done(null, chunk) : void setTimeout(() => done(null, chunk), ms);
+      },
+    });
+  }
 
   async open(): Promise<number> {
     await once(this.server.listen(0, "127.0.0.1"), "listening");
@@ -271,9 +296,22 @@ export class World {
   async newTab(type: string, settings: Partial<Settings> = {}, node = this.node): Promise<Tab> {
     const cable = new Cable(node.wsPort);
     this.cables.push(cable);
-    const nodes = [`/ip4/127.0.0.1/tcp/${await cable.open()}/ws/p2p/${node.id}`];
+    const path = this.cables.length % 2 === 0 ? "/http-path/defra%2F" : "";
+    const nodes = [`/ip4/127.0.0.1/tcp/${await cable.open()}/ws${path}/p2p/${node.id}`];
     const page = await (await this.newContext()).newPage();
     return new Tab(page, cable, { type, nodes, ...settings }, this.url);
+  }
+
+  /** Returns a tab of a new browser in either mode, which has not loaded the application yet. */
+  async newTabIn(mode: Mode, type: string, settings: Partial<Settings> = {}): Promise<Tab> {
+    if (mode === "peer") {
+      return this.newTab(type, settings);
+    }
+    const cable = new Cable(this.node.port);
+    this.cables.push(cable);
+    const url = `http://127.0.0.1:${await cable.open()}`;
+    const page = await (await this.newContext()).newPage();
+    return new Tab(page, cable, { type, nodes: [], url, ...settings }, this.url);
   }
 
   /** Returns a new browser that has synced with the node. */

@@ -33,6 +33,7 @@ import io.defradb.logging.Loggers;
 import io.defradb.logging.TaskFailures;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Replication;
+import io.defradb.replication.gate.AdmittedPeers;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.rocksdb.StoreFolder;
@@ -557,6 +558,12 @@ public final class DefraNode implements AutoCloseable {
 
   /** The functions of the node that endpoints may use. */
   private final class Control implements NodeControl {
+    @Override
+    public AdmittedPeers admittedPeers() {
+      NetworkServices services = network;
+      return services == null ? NodeControl.super.admittedPeers() : services.admitted();
+    }
+
     @Override
     public Optional<PublicIdentity> identity() {
       return Optional.ofNullable(keys.identity())

@@ -185,7 +185,10 @@ record HttpApiFactory(
     endpoints.addAll(AcpEndpoints.all(callers.logins().isRequired()));
     endpoints.addAll(LoginEndpoints.all(callers.logins(), clock, callers.random()));
     endpoints.addAll(new ActivityEndpoints(sessions, requests).all());
-    endpoints.addAll(replication == null ? P2pEndpoints.disabled() : P2pEndpoints.all(replication));
+    endpoints.addAll(
+        replication == null
+            ? P2pEndpoints.disabled(control::admittedPeers)
+            : P2pEndpoints.all(replication, control::admittedPeers));
     endpoints.addAll(FleetEndpoints.all(control.fleet(), clock));
     if (hasConsole) {
       endpoints.addAll(ConsoleEndpoints.all());

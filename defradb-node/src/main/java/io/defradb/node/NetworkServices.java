@@ -5,6 +5,7 @@ import io.defradb.event.EventBus;
 import io.defradb.fleet.rollout.Rollout;
 import io.defradb.fleet.service.FleetServices;
 import io.defradb.fleet.service.LocalNode;
+import io.defradb.replication.gate.AdmittedPeers;
 import io.defradb.replication.service.PeerNetwork;
 import io.defradb.replication.service.PeerServices;
 import io.defradb.replication.service.ServedDatabase;
@@ -14,7 +15,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /** Opens, starts and closes a node's replication together with its fleet. */
-record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoCloseable {
+record NetworkServices(PeerServices peers, FleetServices fleet, AdmittedPeers admitted)
+    implements AutoCloseable {
   /** Creates the services; no peer is contacted before {@link #listen}. */
   static NetworkServices open(
       NodeConfig config,
@@ -32,13 +34,14 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
             keys.fleet(),
             () -> store.isInMemory() ? -1 : store.directory().toFile().getUsableSpace());
     var fleet = new FleetServices(database.database(), node);
+    var admitted = new AdmittedPeers(database.database(), fleet::rules);
     var peers =
         new PeerServices(
             PeerNetwork.open(
                 PeerSettings.network(config.net()), peerKey, random, InstantSource.system()),
             PeerServices.newWorkers(),
             PeerSettings.replication(config.net(), keys.identity()),
-            fleet::rules,
+            admitted::rules,
             peerKey,
             new ServedDatabase(
                 database.database(),
@@ -57,7 +60,7 @@ record NetworkServices(PeerServices peers, FleetServices fleet) implements AutoC
       peers.close();
       throw failure;
     }
-    return new NetworkServices(peers, fleet);
+    return new NetworkServices(peers, fleet, admitted);
   }
 
   /**

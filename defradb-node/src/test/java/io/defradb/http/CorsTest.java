@@ -36,7 +36,9 @@ class CorsTest {
   @CsvSource({
     "https://a.example,POST,content-type,true",
     "https://a.example,PATCH,authorization,true",
-    "https://a.example,POST,x-defradb-tx,false",
+    "https://a.example,POST,x-defradb-tx,true",
+    "https://a.example,POST,'apollographql-client-name, traceparent',true",
+    "https://b.example,POST,traceparent,false",
     "https://a.example,patch,authorization,true",
     "https://a.example,PUT,'',false",
     "https://b.example,POST,'',false"

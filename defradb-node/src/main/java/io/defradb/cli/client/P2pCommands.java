@@ -41,6 +41,8 @@ final class P2pCommands {
               node.print(node.get("/p2p/account", Map.of()));
             }),
         AcknowledgeCommands.ofNode(Terminal::isAttached),
+        new Group(
+            "admission", "The peers that may sync, such as browsers", AdmissionCommands::entries),
         new Group("collection", "Subscriptions to collections", P2pCommands::collections),
         Command.named(
                 "compare", "List the documents that differ from a peer's", P2pCommands::compare)

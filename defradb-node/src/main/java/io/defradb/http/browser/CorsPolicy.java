@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CorsPolicy {
   private static final Set<String> METHODS = Set.of("GET", "HEAD", "POST", "PATCH", "DELETE");
-  private static final Set<String> HEADERS = Set.of("Content-Type", "Authorization", "Origin");
+  private static final Pattern HEADER = Pattern.compile("[A-Za-z0-9_-]+");
 
   private final Set<String> origins;
   private final boolean isOpen;
@@ -40,7 +41,8 @@ public final class CorsPolicy {
   }
 
   /**
-   * Returns the requested headers in canonical form, or {@code null} if one of them is not allowed.
+   * Returns the requested headers in canonical form, or {@code null} if one of them is no name. An
+   * allowed site may send any header, as tracing libraries do.
    */
   public @Nullable List<String> allowedHeaders(@Nullable String requested) {
     var headers = new ArrayList<String>();
@@ -50,7 +52,7 @@ public final class CorsPolicy {
         if (canonical.isEmpty()) {
           continue;
         }
-        if (!HEADERS.contains(canonical)) {
+        if (!HEADER.matcher(canonical).matches()) {
           return null;
         }
         headers.add(canonical);

@@ -78,7 +78,9 @@ public interface LocalState {
     /** The conflicts of an embedded database that its application has not seen. */
     UNSEEN_CONFLICT(60),
     /** The session at an MQTT broker, and the messages that were rejected. */
-    MQTT(61);
+    MQTT(61),
+    /** The peers that an administrator has admitted, with their collections. */
+    ADMITTED(62);
 
     private final int number;
 

@@ -1,10 +1,12 @@
 package io.defradb.http.endpoint.node;
 
+import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Fleet;
 import io.defradb.fleet.mqtt.MqttIntake;
 import io.defradb.http.endpoint.store.StoreControl;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.AdmittedPeers;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +39,11 @@ public interface NodeControl {
 
   /** Returns the operations of the node's fleet. */
   Fleet fleet();
+
+  /** Returns the admitted peers. Throws UNSUPPORTED without a network. */
+  default AdmittedPeers admittedPeers() {
+    throw new DefraException(ErrorCode.UNSUPPORTED, "p2p network is disabled");
+  }
 
   /** Returns the subscriber to an MQTT broker; empty if the node can have no broker. */
   default Optional<MqttIntake> mqtt() {

@@ -8,7 +8,9 @@ import io.defradb.http.Method;
 import io.defradb.http.Operation;
 import io.defradb.http.endpoint.RefusedEndpoint;
 import io.defradb.replication.Replication;
+import io.defradb.replication.gate.AdmittedPeers;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -21,16 +23,16 @@ public final class P2pEndpoints {
   private P2pEndpoints() {}
 
   /** Returns the endpoints of a node with a network. */
-  public static List<Endpoint> all(Replication replication) {
-    return routes().map(route -> (Endpoint) new P2pEndpoint(route, replication)).toList();
+  public static List<Endpoint> all(Replication replication, Supplier<AdmittedPeers> admitted) {
+    return routes(admitted).map(route -> (Endpoint) new P2pEndpoint(route, replication)).toList();
   }
 
   /**
    * Returns the endpoints of a node without a network: all fail with {@code p2p network is
    * disabled}.
    */
-  public static List<Endpoint> disabled() {
-    return routes().map(P2pEndpoints::refused).toList();
+  public static List<Endpoint> disabled(Supplier<AdmittedPeers> admitted) {
+    return routes(admitted).map(P2pEndpoints::refused).toList();
   }
 
   private static Endpoint refused(P2pRoute route) {
@@ -38,10 +40,11 @@ public final class P2pEndpoints {
         route.operation(), new DefraException(ErrorCode.UNSUPPORTED, "p2p network is disabled"));
   }
 
-  private static Stream<P2pRoute> routes() {
+  private static Stream<P2pRoute> routes(Supplier<AdmittedPeers> admitted) {
     return Stream.of(
             PeerRoutes.all(),
             AccountRoutes.all(),
+            AdmissionRoutes.all(admitted),
             ReplicatorRoutes.all(),
             SubscriptionRoutes.of(
                 "/p2p/collections", "collections", Replication::collections, true),

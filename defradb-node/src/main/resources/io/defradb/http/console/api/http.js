@@ -21,7 +21,7 @@ export async function send(path, { base = '/api/v0', transaction, ...options } =
   };
   let response;
   try {
-    response = await fetch(base + path, { ...options, headers });
+    response = await fetch(`.${base}${path}`, { ...options, headers }); // a proxy may serve the node below a path
   } catch (error) {
     throw error.name === 'AbortError' ? error : new Error(`The node does not answer: ${error.message}`);
   }

@@ -22,16 +22,18 @@ export async function takeSample(denied, signal) {
       return null;
     }
   };
-  const [failure, feed, metrics, sinks] = await Promise.all([
+  const [failure, feed, metrics, sinks, reach, requests] = await Promise.all([
     send('/health-check', { base: '', signal }).then(() => null, (error) => error.message),
     optional('feed', () => ask('/changes/info', { signal })),
     optional('metrics', async () => parseMetrics(await (await send('/metrics', { base: '', signal })).text())),
     optional('sinks', () => ask('/ingest/positions', { signal })),
+    optional('reach', () => ask('/p2p/reach', { signal }).catch((error) => (error.status === 400 ? null : Promise.reject(error)))), // the network may be off
+    optional('requests', () => ask('/activity/requests', { signal })),
   ]);
   const sample = { time: Date.now(), failure, feed, metrics: metrics ?? new Map(), sinks: sumBySink(sinks?.positions ?? []) };
   samples.push(sample);
   samples.splice(0, samples.findIndex(({ time }) => time > sample.time - KEPT_MILLIS));
-  return sample;
+  return { ...sample, connections: reach?.Connections ?? [], requests };
 }
 
 /** Returns a metric of a sample, by its name without the prefix and by the value of its first label. */

@@ -1,5 +1,6 @@
 // Shows one page of documents as a table with sortable columns and selectable rows.
 
+import { labelField } from '../api/catalog.js';
 import { isSortable } from '../api/paging.js';
 import { isNumeric } from '../api/values.js';
 import { address, go } from '../ui/address.js';
@@ -7,7 +8,10 @@ import { button, element } from '../ui/dom.js';
 import { valueView } from './value.js';
 
 /** `onSelect` receives the selected DocIDs. Without it, rows cannot be selected. */
-export function grid({ collection, fields, sort, isDescending }, rows, onSort, onSelect) {
+export function grid({ collection, fields: shown, sort, isDescending }, rows, onSort, onSelect) {
+  // A phone shows only the first columns, so the field that names a document leads.
+  const title = labelField(collection);
+  const fields = [...shown.filter((field) => field === title), ...shown.filter((field) => field !== title)];
   const boxes = rows.map((row) => element('input', { type: 'checkbox', value: row._docID, 'aria-label': `Select ${row._docID}`, onchange: () => report() }));
   const all = element('input', { type: 'checkbox', 'aria-label': 'Select all on this page', onchange: () => selectAll(all.checked) });
   const selectAll = (isChecked) => {
@@ -35,14 +39,14 @@ export function grid({ collection, fields, sort, isDescending }, rows, onSort, o
       'tr',
       { class: href && 'opens', onclick: open },
       onSelect && element('td', { class: 'select' }, boxes[i]),
-      href && element('td', {}, element('a', { class: 'id open', href, title: row._docID }, row._docID.slice(0, 12))),
       ...fields.map((field) => element('td', { class: isNumeric(field) && 'number', 'data-field': field.name }, valueView(field, row[field.name]))),
+      href && element('td', {}, element('a', { class: 'id open', href, title: row._docID }, row._docID.slice(0, 12))),
     );
   };
   return element(
     'table',
     { class: 'grid' },
-    element('thead', {}, element('tr', {}, onSelect && element('td', { class: 'select' }, all), !collection.isView && element('th', { scope: 'col' }, 'DocID'), ...fields.map(head))),
+    element('thead', {}, element('tr', {}, onSelect && element('td', { class: 'select' }, all), ...fields.map(head), !collection.isView && element('th', { scope: 'col' }, 'DocID'))),
     element('tbody', {}, ...rows.map(line)),
   );
 }

@@ -7,7 +7,7 @@ export function authorView({ origin, user, signer }) {
   const name = (text, title) => element('b', { title }, text);
   const signed = signer && `signed by ${signer}`;
   if (origin.kind === 'remote') {
-    return element('span', { title: signed }, 'from peer ', name(shorten(origin.peer), origin.peer));
+    return element('span', { title: signed }, ...(signer ? ['by ', name(principalName(signer), signer), ' '] : []), 'from peer ', name(shorten(origin.peer), origin.peer));
   }
   if (origin.kind === 'ingest') {
     return element('span', { title: signed }, 'by connector ', name(origin.sink));

@@ -7,6 +7,7 @@ import { badge, button, element } from '../ui/dom.js';
 import { count } from '../ui/format.js';
 import { card } from '../ui/layout.js';
 import { notify } from '../ui/messages.js';
+import { noticeParts } from '../ui/notice.js';
 
 export function accountCard({ pending, withheld, lost, entries, warnings }) {
   const figure = (number, state, tone) => badge(`${count(number)} ${state}`, number ? tone : 'good');
@@ -21,13 +22,13 @@ export function accountCard({ pending, withheld, lost, entries, warnings }) {
 
 function entryView(entry, style) {
   const acknowledge = button('Acknowledge', () => confirm(entry), { class: 'small', 'aria-label': `Acknowledge ${entry.id}`, 'data-key': entry.id });
-  return element('p', { class: style }, entry.text, ' ', acknowledge);
+  return element('p', { class: style }, ...noticeParts(entry.text), ' ', acknowledge);
 }
 
 function confirm({ id, text }) {
   openDialog({
     title: 'Acknowledge this entry?',
-    content: [element('p', {}, text), element('p', {}, 'No document changes. The entry is hidden until it has further documents.')],
+    content: [element('p', {}, ...noticeParts(text)), element('p', {}, 'No document changes. The entry is hidden until it has further documents.')],
     action: 'Acknowledge',
     submit: async () => {
       await ask('/p2p/acknowledge', { method: 'POST', body: JSON.stringify({ entries: [id] }) });

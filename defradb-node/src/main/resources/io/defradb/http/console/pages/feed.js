@@ -1,19 +1,20 @@
-// Shows changes as soon as the node stores them.
+// Shows the latest changes, and further ones as soon as the node stores them.
 
-import { follow } from '../api/http.js';
+import { ask, follow } from '../api/http.js';
 import { valueOf } from '../api/json.js';
 import { authorView } from '../history/author.js';
 import { address } from '../ui/address.js';
 import { badge, button, element, table } from '../ui/dom.js';
-import { clip, count, shorten } from '../ui/format.js';
+import { clip, count, moment, shorten } from '../ui/format.js';
 import { empty, heading } from '../ui/layout.js';
 
 const SHOWN_MAX = 200;
+const EARLIER = 50;
 const DRAW_MILLIS = 200;
 const TONES = { create: 'good', update: 'info', delete: 'bad' };
 
 export async function show(page, { signal }) {
-  const list = table('Changes', ['number', 'time', 'change', 'collection', 'DocID', 'author', 'new values'], []);
+  const list = table('Changes', ['change', 'collection', 'new values', 'time', 'author', 'DocID', 'number'], []);
   const rows = list.querySelector('tbody');
   const state = element('span', { id: 'position', class: 'faint' }, 'connecting');
   const waiting = empty('Changes appear here as the node applies them.');
@@ -30,7 +31,9 @@ export async function show(page, { signal }) {
     }
   }, DRAW_MILLIS);
   signal.addEventListener('abort', () => clearInterval(timer));
-  await follow('/changes?feed=continuous&since=now&include=after&heartbeat=1000', signal, (entry) => {
+  const { newestSeq, oldestSeq } = await ask('/changes/info', { signal });
+  const since = Math.max(0, oldestSeq - 1, newestSeq - EARLIER);
+  await follow(`/changes?feed=continuous&since=${since}&include=after&heartbeat=1000`, signal, (entry) => {
     state.textContent = `up to ${count(entry.seq ?? entry.lastSeq)}`;
     if (!entry.heartbeat && arrived.push(entry) > SHOWN_MAX) {
       arrived.shift();
@@ -41,13 +44,13 @@ export async function show(page, { signal }) {
 function row(entry) {
   const values = entry.after ? entry.fields.map((name) => `${name}: ${clip(JSON.stringify(valueOf(entry.after, name)))}`) : [];
   const cells = [
-    count(entry.seq),
-    element('time', { datetime: entry.time, title: entry.time }, new Date(entry.time).toLocaleTimeString()),
     badge(entry.op, TONES[entry.op]),
     entry.collection,
-    element('a', { class: 'id', href: address(['history', entry.docID]) }, shorten(entry.docID)),
-    authorView(entry),
     element('code', {}, clip(values.join(', '))),
+    element('time', { datetime: entry.time, title: entry.time }, moment(entry.time)),
+    authorView(entry),
+    element('a', { class: 'id', href: address(['history', entry.docID]) }, shorten(entry.docID)),
+    count(entry.seq),
   ];
   return element('tr', {}, ...cells.map((cell) => element('td', {}, cell)));
 }

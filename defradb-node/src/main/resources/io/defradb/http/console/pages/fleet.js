@@ -4,6 +4,7 @@ import { ask } from '../api/http.js';
 import { element, scroller } from '../ui/dom.js';
 import { age, bytes, clip, count } from '../ui/format.js';
 import { card, heading } from '../ui/layout.js';
+import { noticeParts } from '../ui/notice.js';
 import { poll } from '../ui/poll.js';
 
 const AGAIN_MILLIS = 5000;
@@ -159,8 +160,8 @@ function rowsOf(member, fleet) {
   cells[0].title = member.peerId;
   return [
     element('tr', { class: 'member' }, ...cells),
-    ...problems(member).map((problem) => element('tr', {}, element('td', { class: 'problem', colspan: COLUMNS.length }, problem))),
-    ...notes(member).map((note) => element('tr', {}, element('td', { class: 'remark faint', colspan: COLUMNS.length }, note))),
+    ...problems(member).map((problem) => element('tr', {}, element('td', { class: 'problem', colspan: COLUMNS.length }, ...noticeParts(problem)))),
+    ...notes(member).map((note) => element('tr', {}, element('td', { class: 'remark faint', colspan: COLUMNS.length }, ...noticeParts(note)))),
   ];
 }
 

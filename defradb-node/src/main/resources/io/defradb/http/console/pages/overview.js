@@ -4,8 +4,8 @@ import { countDocuments } from '../api/paging.js';
 import { metric, rates, series, takeSample } from '../api/samples.js';
 import { address } from '../ui/address.js';
 import { chart } from '../ui/chart.js';
-import { badge, element, faint, fill, update } from '../ui/dom.js';
-import { age, bytes, count, counted, shorten } from '../ui/format.js';
+import { badge, element, faint, fill, table, update } from '../ui/dom.js';
+import { age, bytes, count, counted, principalName, shorten } from '../ui/format.js';
 import { icon } from '../ui/icons.js';
 import { card, empty, heading, note } from '../ui/layout.js';
 import { poll } from '../ui/poll.js';
@@ -32,6 +32,7 @@ export async function show(page, context) {
       figures,
       element('div', { class: 'tiles' }, ...tiles(now)),
       denied.has('metrics') ? note('Disk, memory and lag need the permission metrics-read.') : element('div', { class: 'halves' }, peersCard(now), connectorsCard(now, denied)),
+      connectedCard(now),
     );
   };
   const fail = (error) => {
@@ -94,6 +95,15 @@ function peersCard(now) {
     return lagRow(name, stateBadge(metric(now, 'replicator_connected', peer), lag), 'Lag', series((sample) => metric(sample, 'replicator_lag', peer)), behind);
   });
   return card('Peers', ...rows, rows.length ? omitted(now, 'replicator_lag') : empty('No replicator pushes to a peer.'));
+}
+
+/** A browser in the client mode waits for changes most of the time. A browser peer has a WebSocket. */
+function connectedCard({ connections, requests }) {
+  const readers = (requests ?? []).filter(({ path }) => path.endsWith('/changes')).map(({ user, address: from }) => [user ? principalName(user) : 'anonymous', 'follows changes', from]);
+  const peers = connections.map(({ ID, Addr }) => [element('a', { class: 'id', href: '#peers', title: ID }, shorten(ID)), /\/wss?(\/|$)/.test(Addr) ? 'peer by WebSocket' : 'peer', Addr]);
+  const rows = [...readers, ...peers];
+  const more = rows.length > ROWS_MAX && faint(`There are ${count(rows.length - ROWS_MAX)} more.`);
+  return rows.length > 0 && card('Connected browsers, readers and peers', table('Connections', ['who', 'how', 'from'], rows.slice(0, ROWS_MAX)), more);
 }
 
 /** The node does not know where a sink's topic ends, so a sink is shown with its rate and the time of its last batch. */

@@ -6,12 +6,13 @@ import { element } from '../ui/dom.js';
 import { heading } from '../ui/layout.js';
 import { loadLibraries } from '../ui/libraries.js';
 
+const SAMPLE_FIELDS = 6;
 const WELCOME = `# Ctrl-Space completes a name.
 # Ctrl-Enter runs the request.
 # Escape leaves the editor.
 `;
 
-export async function show(page, { signal }) {
+export async function show(page, { collections, caller, signal }) {
   await loadLibraries('graphiql.css', 'react.js', 'react-dom.js', 'graphiql.js');
   signal.throwIfAborted();
   const host = element('div', { class: 'graphiql-host' });
@@ -36,9 +37,15 @@ export async function show(page, { signal }) {
       return failed(error);
     }
   };
-  root.render(React.createElement(GraphiQL, { fetcher, defaultQuery: WELCOME, isHeadersEditorEnabled: false }));
+  root.render(React.createElement(GraphiQL, { fetcher, defaultQuery: WELCOME + sample(collections.find(({ name }) => caller?.read.includes(name))), isHeadersEditorEnabled: false }));
   signal.addEventListener('abort', () => root.unmount());
   makeAccessible(host, signal);
+}
+
+/** Returns a query for some documents of a collection. */
+function sample(collection) {
+  const names = collection?.fields.filter(({ relation }) => !relation).slice(0, SAMPLE_FIELDS).map(({ name }) => name) ?? [];
+  return names.length ? `\n{\n  ${collection.name}(limit: 10) {\n    ${names.join('\n    ')}\n  }\n}\n` : '';
 }
 
 /** GraphiQL's editors have no labels, and take the Tab key for themselves. Escape leaves them, unless it closes the completions. */

@@ -9,6 +9,7 @@ import { count, counted, moment } from '../ui/format.js';
 import { icon } from '../ui/icons.js';
 import { card, empty } from '../ui/layout.js';
 import { notify } from '../ui/messages.js';
+import { noticeParts } from '../ui/notice.js';
 
 const PROBLEMS_SHOWN_MAX = 10;
 
@@ -34,7 +35,7 @@ function replicatorView({ Info, CollectionIDs, DocIDs, Filter, Trusted }, status
     { class: 'replicator' },
     element('div', { class: 'summary' }, element('code', {}, Info.ID), status && stateBadge(status.Connected, status.Lag), Trusted && badge('trusted'), remove),
     element('dl', {}, ...facts.filter(Boolean).flatMap(([name, value]) => [element('dt', {}, name), element('dd', {}, value)])),
-    ...(problems.length ? problems : [status?.LastFailure]).slice(0, PROBLEMS_SHOWN_MAX).map((problem) => problem && element('p', { class: 'problem' }, problem)),
+    ...(problems.length ? problems : [status?.LastFailure]).slice(0, PROBLEMS_SHOWN_MAX).map((problem) => problem && element('p', { class: 'problem' }, ...noticeParts(problem))),
     problems.length > PROBLEMS_SHOWN_MAX && faint('defradb client p2p status lists more problems.'),
   );
 }

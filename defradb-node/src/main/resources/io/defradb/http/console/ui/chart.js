@@ -4,13 +4,12 @@ import { drawing } from './dom.js';
 import { age } from './format.js';
 
 const [WIDTH, HEIGHT] = [200, 50];
-const SPAN_MILLIS_MIN = 10_000;
 /** Points that are further apart are not connected, because no samples were taken between them. */
 const GAP_MILLIS = 20_000;
 
 export function chart(label, points, format) {
   const end = points.at(-1)?.time ?? 0;
-  const span = Math.max(SPAN_MILLIS_MIN, end - (points[0]?.time ?? 0));
+  const span = Math.max(1, end - (points[0]?.time ?? 0));
   const peak = Math.max(0, ...points.map(({ value }) => value));
   const x = ({ time }) => (WIDTH * (1 - (end - time) / span)).toFixed(1);
   const y = ({ value }) => (HEIGHT - 1 - (peak && (value / peak) * (HEIGHT - 6))).toFixed(1);
@@ -21,7 +20,6 @@ export function chart(label, points, format) {
     'svg',
     { class: 'chart', viewBox: `0 0 ${WIDTH} ${HEIGHT}`, preserveAspectRatio: 'none', role: 'img', 'data-points': points.length },
     drawing('title', {}, `${label}: at most ${format(peak)} in the last ${age(span / 1000)}`),
-    drawing('path', { class: 'area', d: runs.map((run) => `M${x(run[0])},${HEIGHT}L${line(run)}V${HEIGHT}Z`).join('') }),
     drawing('path', { class: 'line', d: runs.map((run) => `M${line(run)}h0`).join('') }),
   );
 }

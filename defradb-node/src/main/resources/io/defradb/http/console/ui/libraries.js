@@ -15,7 +15,7 @@ function load(name) {
       loading.delete(name);
       reject(new Error(`The node does not answer: ${name} was not loaded.`));
     };
-    const url = `/console/${name}`;
+    const url = `console/${name}`;
     const made = name.endsWith('.css') ? element('link', { rel: 'stylesheet', href: url, onload, onerror }) : element('script', { src: url, onload, onerror });
     made.async = false;
     document.head.append(made);

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /** The view of a peer outside a fleet, whose scope is every collection. */
-final class OpenView extends PeerView {
+sealed class OpenView extends PeerView permits AdmittedView {
   /** Maximum number of commits of a document that are searched for one of the peer. */
   private static final int SEARCHED_MAX = 256;
 

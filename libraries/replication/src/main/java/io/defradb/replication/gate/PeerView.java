@@ -136,17 +136,28 @@ public abstract sealed class PeerView permits OpenView, FleetView {
     return transaction.catalog().activeById(collectionId).filter(this::isExchanged);
   }
 
-  /** Returns the types that the peer asks for. Under node access control it needs any role. */
+  /** Returns the types that the peer asks for. */
   public SchemaOffer types(List<String> names) {
+    requireReaderOfTypes(names);
+    return SchemaOffer.select(transaction.catalog().all(), names, this::isExchanged);
+  }
+
+  /** Under node access control, the peer needs any role. */
+  void requireReaderOfTypes(List<String> names) {
     try {
       transaction.nodeAccess().require(identity(), NodeAccess.Permission.FEED_CONSUME);
     } catch (DefraException denied) {
       throw denied.with(
           "Remedy",
           "the peer has node access control: make this node's identity a connector there, or pull"
-              + " from the peer's URL");
+              + " from the peer's URL. For a browser, "
+              + admission(names));
     }
-    return SchemaOffer.select(transaction.catalog().all(), names, this::isExchanged);
+  }
+
+  String admission(List<String> names) {
+    return "an administrator of the node runs: defradb client p2p admission set %s %s"
+        .formatted(peer, names.isEmpty() ? "COLLECTIONS" : String.join(",", names));
   }
 
   /** Returns the slices that contain the documents which are in all of some scopes. */

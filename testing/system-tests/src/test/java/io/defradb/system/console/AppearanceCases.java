@@ -27,6 +27,7 @@ interface AppearanceCases extends ConsoleCases {
           indexes     | collections/Order                  | table     | #create-index
           replicator  | peers                              | code      | #add-replicator
           query       | query                              | .CodeMirror |
+          changes     | feed                               | td code   |
           """)
   default void givenAPage_whenLightDarkOrNarrow_thenItFitsAndHasNoSeriousFinding(
       String name, String address, String loaded, String dialog) throws Exception {
@@ -40,6 +41,7 @@ interface AppearanceCases extends ConsoleCases {
     checks.assertThat(page().audit()).as("light").isEmpty();
     page().setColorScheme("dark");
     page().setWidth(360);
+    page().picture(name + "-phone");
     checks.assertThat(page().audit()).as("dark and narrow").isEmpty();
     checks
         .assertThat(

@@ -14,6 +14,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
@@ -281,6 +282,35 @@ interface TransferCases extends ConsoleCases {
     page().confirm();
     Path export = page().files.resolve("Part.csv");
     page().eventually(() -> assertThat(export).content().contains(",'=x\n", ",-2.5\n"));
+  }
+
+  @ParameterizedTest
+  @CsvFileSource(resources = "/console/import-vectors.txt", delimiter = '¦', quoteCharacter = '`')
+  default void givenAVector_whenTheConsoleAndTheCommandImportIt_thenBothStoreItsValues(
+      String name, String extension, String fields, String text, String values) throws Exception {
+    Path file =
+        Files.writeString(
+            page().files.resolve(name + "." + extension),
+            text.replace("\\B", "\uFEFF").translateEscapes());
+    shop()
+        .node
+        .addSchema(
+            "type %1$sA { id: Int @key %2$s } type %1$sB { id: Int @key %2$s }"
+                .formatted(name, fields));
+
+    page().go("documents/" + name + "A");
+    choose(file);
+    page().expect("dialog", "The file has");
+    page().confirm();
+    shop()
+        .newcomer
+        .succeed("defradb client import --url %s -c %sB %s".formatted(shop().address, name, file));
+
+    for (String type : List.of(name + "A", name + "B")) {
+      assertThat(Shop.query(shop().node, "{" + type + "(order:{id:ASC}){v}}").findValues("v"))
+          .as(type)
+          .containsExactlyElementsOf(new ObjectMapper().readTree(values));
+    }
   }
 
   @Test

@@ -39,7 +39,7 @@ public final class Newcomer implements AutoCloseable {
   }
 
   /** The output of a command. */
-  record Printed(int code, String out, String err) {
+  public record Printed(int code, String out, String err) {
     JsonNode json() throws IOException {
       return JSON.readTree(out);
     }
@@ -69,7 +69,7 @@ public final class Newcomer implements AutoCloseable {
   }
 
   /** Runs a command that must succeed. */
-  Printed succeed(String script) throws IOException, InterruptedException {
+  public Printed succeed(String script) throws IOException, InterruptedException {
     Printed printed = type(script);
     assertThat(printed.code()).as("%s%n%s", script, printed).isZero();
     return printed;

@@ -22,7 +22,7 @@ public final class PushFailures {
       Pattern.compile("type does not match its field(?:\\. Field: (\\w+))?");
   private static final String SAME_TYPE =
       "The receiving node needs the type as it was first added on the sending node, followed by the"
-          + " same changes";
+          + " same changes. `defradb client schema pull` copies them there";
 
   private PushFailures() {}
 

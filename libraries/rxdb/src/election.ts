@@ -1,13 +1,14 @@
-import { pause } from "../pause.js";
+import { pause } from "./pause.js";
 
 const PING_MS = 2500;
 
 /** A leader that has missed this many pings is frozen. */
 const MISSED_MAX = 4;
 
-/** Chooses the one tab of a database that talks to peers, and replaces it if it is frozen. */
+/** Chooses the one tab of a database that uses the network, and replaces it if it is frozen. */
 export class Election {
   private missed = 0;
+  private watched: AbortController | undefined;
 
   /**
    * @param lead runs until its signal is aborted
@@ -21,7 +22,15 @@ export class Election {
 
   /** Call it for each message of the leader. */
   noteLeader(): void {
-    this.missed = 0;
+    if (!this.watched?.signal.aborted) {
+      this.missed = 0;
+    }
+  }
+
+  /** Takes the lead from another tab at once. */
+  takeOver(): void {
+    this.missed = MISSED_MAX;
+    this.watched?.abort();
   }
 
   async run(stopped: AbortSignal): Promise<void> {
@@ -51,7 +60,8 @@ export class Election {
     for (this.missed = 0; this.missed < MISSED_MAX; ) {
       this.missed++;
       this.ping();
-      await pause(PING_MS, ended);
+      this.watched = new AbortController();
+      await pause(PING_MS, AbortSignal.any([ended, this.watched.signal]));
       if (ended.aborted) {
         return false;
       }

@@ -1,0 +1,52 @@
+package io.defradb.cli.client;
+
+import io.defradb.cli.command.Arguments;
+import io.defradb.cli.command.Call;
+import io.defradb.cli.command.Command;
+import io.defradb.cli.command.Entry;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The CLI commands below {@code defradb client p2p admission}, which admit peers to collections.
+ */
+final class AdmissionCommands {
+  private static final String PATH = "/p2p/admissions";
+
+  private AdmissionCommands() {}
+
+  static List<Entry> entries() {
+    return List.of(
+        Command.named(
+            "close",
+            "Exclude all peers that are not admitted",
+            call -> NodeCall.of(call).send("POST", PATH + "/close", Map.of(), null)),
+        Command.named("delete", "End the admission of a peer", call -> admit(call, List.of()))
+            .taking(Arguments.exactly(1, "<peer>")),
+        Command.named(
+            "list",
+            "List the admitted peers",
+            call -> {
+              NodeCall node = NodeCall.of(call);
+              node.print(node.get(PATH, Map.of()));
+            }),
+        Command.named(
+            "open",
+            "Delete the list, and open the node to every peer",
+            call -> NodeCall.of(call).send("DELETE", PATH, Map.of(), null)),
+        Command.named(
+                "set",
+                "Admit a peer to collections; peers that are not admitted get no documents",
+                call -> admit(call, List.of(call.arguments().get(1).split(",", -1))))
+            .taking(Arguments.exactly(2, "<peer> <collection[,another...]>")));
+  }
+
+  private static void admit(Call call, List<String> collections) {
+    NodeCall.of(call)
+        .post(
+            PATH,
+            JsonBody.object()
+                .text("peer", call.arguments().get(0))
+                .texts("collections", collections));
+  }
+}
