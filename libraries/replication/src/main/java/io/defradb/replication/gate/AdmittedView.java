@@ -60,7 +60,7 @@ final class AdmittedView extends OpenView {
   }
 
   @Override
-  public boolean collectsReceipts() {
+  public boolean getsOrders() {
     return !admitted.isEmpty();
   }
 

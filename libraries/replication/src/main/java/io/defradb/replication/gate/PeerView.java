@@ -109,6 +109,11 @@ public abstract sealed class PeerView permits OpenView, FleetView {
   /** Returns the decisions on the rights and protected fields of a collection. */
   public abstract PeerRights rights(CollectionVersion collection);
 
+  /** Returns whether the peer gets the erasure orders, which name their documents. */
+  public boolean getsOrders() {
+    return true;
+  }
+
   /** Returns whether the peer collects the receipts of erasure orders. */
   public abstract boolean collectsReceipts();
 

@@ -17,6 +17,7 @@ public final class JournalReader {
   private static final int BYTES = 32 << 10;
 
   private final ErasureRecords records;
+  private final boolean hasOrders;
   private final boolean hasReceipts;
   private final Signer key;
   private final List<AcceptedOrder> orders = new ArrayList<>();
@@ -25,17 +26,24 @@ public final class JournalReader {
 
   public JournalReader(PeerView view, Signer key) {
     this.records = new ErasureRecords(view.transaction().local());
+    this.hasOrders = view.getsOrders();
     this.hasReceipts = view.collectsReceipts();
     this.key = key;
   }
 
   /** Returns the position of a peer that has read everything. */
   public Bytes end() {
+    if (!hasOrders) {
+      return Bytes.EMPTY;
+    }
     return position(records.orders().end(), hasReceipts ? records.receipts().end() : Bytes.EMPTY);
   }
 
   /** Reads the page after a position, which is empty at first. Throws CORRUPT. */
   public JournalPage read(Bytes after) {
+    if (!hasOrders) {
+      return new JournalPage(orders, receipts, after, true); // a later admission continues here
+    }
     var in = new ByteSource(after.unsafeArray());
     Bytes inOrders = after.isEmpty() ? after : in.prefixed();
     Bytes inReceipts = after.isEmpty() || !hasReceipts ? Bytes.EMPTY : in.prefixed();
