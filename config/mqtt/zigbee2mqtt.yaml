@@ -9,9 +9,11 @@ topics:
     collection: Climate
     fields: [temperature, humidity]
     time: at
+    optional: true
   # The state is a String, because covers and locks have other words than ON and OFF.
   - topic: zigbee2mqtt/+device
     collection: ZigbeeDevice
     fields: [state, battery, linkquality]
     time: seen
     update: true
+    optional: true

@@ -14,7 +14,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Keeps the newest messages of one kind for a retry, as part of a transaction. The format is in
@@ -24,7 +30,7 @@ final class KeptMessages {
   static final int COUNT_MAX = 10_000;
   static final int PAYLOAD_BYTES_MAX = 64 << 10;
   private static final int BYTES_MAX = 16 << 20;
-  private static final int EXPIRED_AT_ONCE = 200;
+  private static final int PAGE = 200;
   private static final int REASON_CHARS_MAX = 1000;
   private static final Duration INCOMPLETE_AGE_MAX = Duration.ofDays(7);
 
@@ -83,6 +89,9 @@ final class KeptMessages {
     put(
         new Rejection(
             ++newest, message.time(), message.topic(), collection, reason, payload, size));
+    if (kind == Kind.INCOMPLETE && (count > COUNT_MAX || bytes > BYTES_MAX)) {
+      thin();
+    }
     while (count > COUNT_MAX || bytes > BYTES_MAX) {
       remove(oldest++);
     }
@@ -96,13 +105,34 @@ final class KeptMessages {
     account.add(Reason.MQTT_REJECTED, collection, 1, List.of());
   }
 
+  /**
+   * Frees a tenth of the room by the oldest messages of the most frequent causes. Healthy devices
+   * lack the paths of other devices all day, and must not displace the messages of a wrong path.
+   */
+  private void thin() {
+    Map<List<String>, Deque<Long>> byCause = new LinkedHashMap<>();
+    for (List<Rejection> page = list(0, PAGE);
+        !page.isEmpty();
+        page = list(page.get(page.size() - 1).number(), PAGE)) {
+      for (Rejection kept : page) {
+        byCause
+            .computeIfAbsent(List.of(kept.collection(), kept.reason()), any -> new ArrayDeque<>())
+            .add(kept.number());
+      }
+    }
+    while (count > COUNT_MAX / 10 * 9 || bytes > BYTES_MAX / 10 * 9) {
+      remove(Collections.max(byCause.values(), Comparator.comparingInt(Deque::size)).remove());
+    }
+  }
+
   /** Deletes some old messages. Nobody looks after incomplete messages, so they must not stay. */
   void expire(Instant now) {
-    for (Rejection kept : list(0, EXPIRED_AT_ONCE)) {
-      if (kept.time().plus(INCOMPLETE_AGE_MAX).isBefore(now)) {
-        oldest = kept.number();
-        remove(kept.number());
+    for (Rejection kept : list(0, PAGE)) {
+      if (!kept.time().plus(INCOMPLETE_AGE_MAX).isBefore(now)) {
+        return;
       }
+      oldest = kept.number();
+      remove(kept.number());
     }
   }
 

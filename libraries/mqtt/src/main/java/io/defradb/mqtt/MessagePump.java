@@ -49,7 +49,9 @@ record MessagePump(
         state.set(
             true, subscriptions.problem().isEmpty() ? rules.problem() : subscriptions.problem());
       }
-      pump();
+      if (pump() && !subscriptions.areSettled()) {
+        requestedNanos = System.nanoTime(); // the response can wait behind a backlog
+      }
       if (System.nanoTime() - tidiedNanos > TIDY_AGAIN.toNanos()) {
         tidiedNanos = System.nanoTime();
         writer.tidy(clock.instant());

@@ -126,8 +126,8 @@ final class RuleWatch {
     if (stated.isBefore(EARLIEST)) {
       return "times before 2001: check epoch, and the clocks of the devices";
     }
-    return ahead.toDays() >= 1
-        ? "times in the future: check epoch, and the clocks of the devices"
+    return ahead.toHours() >= 1
+        ? "times in the future: check epoch, timeZone, and the clocks of the devices"
         : "";
   }
 
@@ -144,7 +144,7 @@ final class RuleWatch {
     Set<String> warnings = new LinkedHashSet<>();
     rules.forEach(
         (rule, tally) -> {
-          if (tally.messages >= MESSAGES_MIN && !tally.unseen.isEmpty()) {
+          if (!rule.isOptional() && tally.messages >= MESSAGES_MIN && !tally.unseen.isEmpty()) {
             warnings.add(
                 "no message of "
                     + rule.topic()
@@ -152,7 +152,7 @@ final class RuleWatch {
                     + tally.unseen.stream()
                         .map(rule.fields()::get)
                         .collect(Collectors.joining(" or "))
-                    + ": check the paths in the rule");
+                    + ": check the paths in the rule, or add `optional: true` if your devices lack them");
           }
         });
     Set<String> ofTopics = new TreeSet<>();

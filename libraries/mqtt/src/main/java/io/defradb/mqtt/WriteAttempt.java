@@ -150,33 +150,43 @@ final class WriteAttempt {
         (collection, reason) ->
             kept(Kind.REJECTED).add(message, packet.size(), collection, reason));
     if (occasion == Occasion.NEW) {
-      observe(message, readings, result, packet);
+      watch.note(message, readings);
+      keepIfIncomplete(message, packet.size(), readings, any -> true, result);
     }
     return result.count;
   }
 
   /** Keeps a message that a corrected path would store with more values. */
-  private void observe(
-      Message message, List<Reading> readings, Result result, Packet.Publish packet) {
-    Map<String, Set<String>> suspects = new TreeMap<>();
+  private void keepIfIncomplete(
+      Message message,
+      int size,
+      List<Reading> readings,
+      Predicate<Reading> isChosen,
+      Result result) {
+    lacking(readings.stream().filter(isChosen).toList())
+        .forEach(
+            (collection, fields) -> {
+              if (!result.reasons.containsKey(collection)
+                  && size <= KeptMessages.PAYLOAD_BYTES_MAX) {
+                kept(Kind.INCOMPLETE).add(message, size, collection, String.join(",", fields));
+              }
+            });
+  }
+
+  /** Returns the fields whose paths a message lacks, by collection. */
+  private static Map<String, Set<String>> lacking(List<Reading> readings) {
+    Map<String, Set<String>> lacking = new TreeMap<>();
     for (Reading reading : readings) {
-      if (!(reading instanceof Reading.Unfit) && !reading.missing().isEmpty()) {
+      if (!reading.missing().isEmpty()) {
         Set<String> fields =
-            suspects.computeIfAbsent(reading.rule().collection(), any -> new TreeSet<>());
+            lacking.computeIfAbsent(reading.rule().collection(), any -> new TreeSet<>());
         fields.addAll(reading.missing());
         if (reading instanceof Reading.Empty) {
           fields.add(WITHOUT_DOCUMENT);
         }
       }
     }
-    watch.note(message, readings);
-    suspects.forEach(
-        (collection, fields) -> {
-          if (!result.reasons.containsKey(collection)
-              && packet.size() <= KeptMessages.PAYLOAD_BYTES_MAX) {
-            kept(Kind.INCOMPLETE).add(message, packet.size(), collection, String.join(",", fields));
-          }
-        });
+    return lacking;
   }
 
   private @Nullable Count retry(Write.Retried retried, Map<Integer, String> misfits) {
@@ -189,49 +199,52 @@ final class WriteAttempt {
         read(message, old.size(), "only the beginning of the payload was kept");
     Predicate<Reading> isOwn = it -> it.rule().collection().equals(old.collection());
     if (retried.kind() == Kind.INCOMPLETE) {
-      List<String> lacking = List.of(old.reason().split(",", -1));
-      if (readings.stream()
-          .noneMatch(
-              it ->
-                  isOwn.test(it)
-                      && it instanceof Reading.Values found
-                      && !Collections.disjoint(found.values().keySet(), lacking))) {
-        return null;
-      }
-      kept(Kind.INCOMPLETE).resolve(old);
-      return store(
-                      message,
-                      readings,
-                      isOwn,
-                      lacking.contains(WITHOUT_DOCUMENT)
-                          ? Occasion.FIRST_DOCUMENT
-                          : Occasion.COMPLETION,
-                      misfits)
-                  .count
-              == Count.STORED
-          ? Count.STORED
-          : null;
+      return complete(old, message, readings, isOwn, misfits);
     }
     // The other collections have their documents already, or have kept the message themselves.
-    Result result =
-        store(
-            message,
-            readings,
-            readings.stream().anyMatch(isOwn) ? isOwn : any -> true,
-            Occasion.RETRY,
-            misfits);
+    Predicate<Reading> isChosen = readings.stream().anyMatch(isOwn) ? isOwn : any -> true;
+    Result result = store(message, readings, isChosen, Occasion.RETRY, misfits);
     String reason =
         readings.isEmpty()
             ? "no rule matches the topic"
             : result.reasons.values().stream().findFirst().orElse(null);
     if (reason == null) {
       kept(Kind.REJECTED).resolve(old);
+      keepIfIncomplete(message, old.size(), readings, isChosen, result);
       return result.count;
     }
     if (!reason.equals(old.reason())) {
       kept(Kind.REJECTED).explain(old, reason);
     }
     return Count.REJECTED;
+  }
+
+  /** Stores the values that a corrected path finds. A message that lacks further paths stays. */
+  private @Nullable Count complete(
+      Rejection old,
+      Message message,
+      List<Reading> readings,
+      Predicate<Reading> isOwn,
+      Map<Integer, String> misfits) {
+    List<String> lacked = List.of(old.reason().split(",", -1));
+    if (readings.stream()
+        .filter(isOwn)
+        .noneMatch(
+            it ->
+                it instanceof Reading.Values found
+                    && !Collections.disjoint(found.values().keySet(), lacked))) {
+      return null;
+    }
+    Occasion occasion =
+        lacked.contains(WITHOUT_DOCUMENT) ? Occasion.FIRST_DOCUMENT : Occasion.COMPLETION;
+    Count count = store(message, readings, isOwn, occasion, misfits).count;
+    Set<String> further = lacking(readings).get(old.collection());
+    if (further == null) {
+      kept(Kind.INCOMPLETE).resolve(old);
+    } else if (count != Count.REJECTED) {
+      kept(Kind.INCOMPLETE).explain(old, String.join(",", further));
+    }
+    return count == Count.STORED ? count : null;
   }
 
   private List<Reading> read(Message message, int size, String ifShortened) {

@@ -85,6 +85,52 @@ class RulesTest {
     assertThat(site.values("History", "w")).containsExactlyInAnyOrder("[1]", "[2]", "[3]");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"at: t, v: V, w: W", "at: T, v: v, w: W"})
+  void givenTwoWrongPaths_whenTheyAreCorrectedInTurn_thenTheReadingHasBothValues(String wrong) {
+    String rule = "{topic: m/+device, collection: Pair, fields: {%s}}";
+    rules(rule.formatted(wrong));
+    receive("m/a", "{'t':'2026-07-01T12:00:00Z','v':1,'w':2}");
+
+    rules(rule.formatted("at: t, v: v, w: W"));
+    rules(rule.formatted("at: t, v: v, w: w"));
+
+    assertThat(site.values("Pair", "v", "w")).containsExactly("[1,2]");
+  }
+
+  @Test
+  void givenManyMessagesOfOtherDevices_thenTheyDisplaceNoMessageOfAWrongPath() {
+    rules(HISTORY.replace("w: w", "w: W"));
+    receive("m/a", "{'v':1,'w':2}");
+    String large = "{'text':'" + "x".repeat(60_000) + "'}";
+    IntStream.range(0, 300).forEach(i -> receive("m/lamp", large));
+
+    rules(HISTORY);
+
+    assertThat(site.values("History", "v", "w")).containsExactly("[1,2]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givenAPathThatNoMessageHas_thenOnlyAnOptionalRuleGivesNoNotice(boolean isOptional) {
+    rules(HISTORY.replace("time: at", "optional: " + isOptional));
+
+    IntStream.range(0, 10).forEach(i -> receive("m/a", "{'v':1}"));
+
+    assertThat(writer.watch.warnings(now)).hasSize(isOptional ? 0 : 1);
+  }
+
+  @Test
+  void givenAPathAndTheReceiptForOneTime_thenOnlyAMessageWithoutATimeGetsItsReceipt() {
+    rules("{topic: m/+device, collection: Keyed, fields: [at, v], time: at}");
+
+    receive("m/a", "{'at':'2026-07-01T11:00:00Z','v':1}");
+    receive("m/a", "{'at':null,'v':2}");
+
+    assertThat(site.values("Keyed", "at", "v"))
+        .containsExactlyInAnyOrder("[\"2026-07-01T11:00:00Z\",1]", "[\"2026-07-01T12:00:20Z\",2]");
+  }
+
   @Test
   void givenACorrectedPathAndZone_whenTheKeyChanges_thenNoReadingIsDoubled() {
     String rule =
@@ -205,7 +251,7 @@ class RulesTest {
     "3600,1 h after",
     "-7200,2 h before",
     "-1782000000,before 2001",
-    "200000,in the future"
+    "19500,in the future"
   })
   void givenWrongTimes_thenANoticeLastsUntilTheyAreRight(long seconds, String notice) {
     rules("{topic: m/+device, collection: Keyed, fields: [at, v]}");

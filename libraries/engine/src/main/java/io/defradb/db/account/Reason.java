@@ -125,7 +125,7 @@ public enum Reason {
           + " check --repair`, or add a flow up."),
   MQTT_REJECTED(
       State.LOST,
-      "The messages do not fit their rules or types, or may be repetitions. `defradb client mqtt rejected` shows their reasons, on this node or on its hub. Correct the rule or the type, and the node stores them by itself. Possible repetitions wait for `defradb client mqtt retry` or `discard`."),
+      "The messages do not fit their rules or types, or may be repetitions. `defradb client mqtt rejected` shows their reasons, on this node or on its hub. Correct the rule or the type, and the node stores them by itself. Possible repetitions wait for `defradb client mqtt retry` or `discard`. For discarded messages, acknowledge this entry."),
   MQTT_SESSION_LOST(
       State.LOST,
       "The broker had forgotten this node's session, with any messages that waited in it, or the broker or the client ID was changed. Give the broker a persistent store, and let it keep sessions for longer than any outage."),

@@ -28,6 +28,9 @@ public final class MqttSourceJson {
       if (!rule.newest().isEmpty()) {
         node.put("newest", rule.newest());
       }
+      if (rule.isOptional()) {
+        node.put("optional", true);
+      }
     }
   }
 
@@ -53,7 +56,8 @@ public final class MqttSourceJson {
         json.path("epoch").asText(),
         json.path("update").asBoolean(),
         json.path("each").asText(),
-        json.path("newest").asText());
+        json.path("newest").asText(),
+        json.path("optional").asBoolean());
   }
 
   private static Map<String, String> strings(JsonNode object) {

@@ -23,12 +23,13 @@ import java.util.stream.Stream;
  * @param fields the path in the JSON payload of each field. If it and {@code value} are empty, each
  *     property of the payload is a field
  * @param constants the values of fields that all documents get
- * @param time the field that gets the time of receipt
+ * @param time the field that gets the time of receipt, unless {@code fields} finds a time for it
  * @param timeZone the zone of times without an offset
  * @param epoch the unit of times that are numbers, one of {@link #EPOCH_UNITS}
  * @param isUpdating whether a message may change the document of its key
  * @param each the path of an array whose items are the readings
  * @param newest the field with the time that decides whether a message is newer than the document
+ * @param isOptional whether it is no mistake if no message has one of the paths
  */
 public record TopicRule(
     String topic,
@@ -41,7 +42,8 @@ public record TopicRule(
     String epoch,
     boolean isUpdating,
     String each,
-    String newest) {
+    String newest,
+    boolean isOptional) {
   /** Stands between the paths of a field that has several, of which the first present counts. */
   public static final String OR = " or ";
 
@@ -69,7 +71,18 @@ public record TopicRule(
     Map<String, String> values = new TreeMap<>(constants);
     values.replaceAll((field, text) -> placeholders.apply(text));
     return new TopicRule(
-        filter, collection, value, fields, values, time, timeZone, epoch, isUpdating, each, newest);
+        filter,
+        collection,
+        value,
+        fields,
+        values,
+        time,
+        timeZone,
+        epoch,
+        isUpdating,
+        each,
+        newest,
+        isOptional);
   }
 
   private static String wildcards(String filter) {
@@ -86,7 +99,9 @@ public record TopicRule(
     ofTopic.addAll(constants.keySet());
     List<String> named = new ArrayList<>(ofTopic);
     named.addAll(fields.keySet());
-    Stream.of(value, time).filter(name -> !name.isEmpty()).forEach(named::add);
+    Stream.of(value, fields.containsKey(time) ? "" : time)
+        .filter(name -> !name.isEmpty())
+        .forEach(named::add);
     for (String name : named) {
       if (!kinds.containsKey(name)) {
         throw invalid(

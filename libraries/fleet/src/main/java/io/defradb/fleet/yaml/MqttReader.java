@@ -183,7 +183,8 @@ public final class MqttReader {
         "timeZone",
         "epoch",
         "update",
-        "newest");
+        "newest",
+        "optional");
     String topic = entry.get("topic").text();
     entry.get("topic").check(() -> TopicFilter.parse(topic));
     boolean isIgnored = isOn(entry, "ignore");
@@ -217,7 +218,8 @@ public final class MqttReader {
         entry.has("epoch") ? entry.get("epoch").oneOf("unit", TopicRule.EPOCH_UNITS) : "",
         isOn(entry, "update"),
         optional(entry, "each"),
-        optional(entry, "newest"));
+        optional(entry, "newest"),
+        isOn(entry, "optional"));
   }
 
   private static Map<String, String> fields(YamlValue value) {

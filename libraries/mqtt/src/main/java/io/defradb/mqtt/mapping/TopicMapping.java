@@ -149,7 +149,11 @@ final class TopicMapping {
     var convert = new FieldValues(rule, message.time());
     Map<String, String> texts = new HashMap<>(rule.constants());
     texts.putAll(Objects.requireNonNull(filter.match(message.topic())));
-    if (!rule.time().isEmpty()) {
+    boolean isStated =
+        rule.fields().containsKey(rule.time())
+            && !values.getOrDefault(rule.time(), Value.NULL).isNull();
+    if (!rule.time().isEmpty() && !isStated) {
+      values.remove(rule.time(), Value.NULL);
       texts.put(rule.time(), message.time().toString());
     }
     texts.forEach(
@@ -164,7 +168,7 @@ final class TopicMapping {
                 name);
           }
         });
-    boolean isRepeatable = !key.contains(rule.time());
+    boolean isRepeatable = isStated || !key.contains(rule.time());
     Map<String, Value> keyValues = new LinkedHashMap<>();
     for (String name : key) {
       Value value = values.remove(name);
