@@ -137,7 +137,7 @@ record FileFlags(Call call) {
     var choices =
         new RepeatChoices(
             call.list("match"),
-            call.isOn("upsert"),
+            call.isOn("upsert") || call.isOn("fill"),
             call.isOn("skip-existing"),
             call.isOn("dry-run"),
             Stream.of("columns", "quote", "skip", "skip-last").anyMatch(call::isGiven),
@@ -155,6 +155,7 @@ record FileFlags(Call call) {
             "clear-protected",
             "dates",
             "decimal",
+            "fill",
             "first-year",
             "format",
             "ignore",

@@ -86,6 +86,7 @@ final class ImportCommand {
             Flag.text("delimiter", "Character between the cells of CSV, or tab"),
             Flag.on("dry-run", "Check the file, and change nothing on the node"),
             Flag.text("encoding", "Encoding of a file that is not Unicode, such as windows-1252"),
+            Flag.on("fill", "Like --upsert, but set only empty fields, and add no documents"),
             Flag.number("first-year", "Earliest year that a year of two digits can mean"),
             Flag.text("format", "csv, ndjson or mongo; default: by the content"),
             Flag.list("ignore", "Columns that are not imported"),
@@ -333,23 +334,29 @@ final class ImportCommand {
       RejectFile rejects)
       throws IOException, InterruptedException {
     Target target = survey.target();
-    RowUpload upload =
-        upload(target, call.isOn("upsert") && !target.key().isEmpty() ? "upsert" : skip, rejects);
-    RowUpload updates = upload(target, "upsert", rejects);
+    String update = call.isOn("fill") ? "fill" : "upsert";
+    boolean isFillingById = call.isOn("fill") && target.key().isEmpty();
+    boolean updatesAll = flags.repeats().isUpsert() && !target.key().isEmpty();
+    RowUpload upload = upload(target, updatesAll ? update : skip, rejects);
+    RowUpload updates = upload(target, update, rejects);
     var skipped = new AtomicLong();
+    var unmatched = new AtomicLong();
     try {
       source.read(
           row -> {
             RepeatCheck.Action action = decide(row, maker, check, rejects);
-            if (action instanceof RepeatCheck.Skip) {
+            if (isFillingById && action instanceof RepeatCheck.Create) {
+              upload.countExisting();
+              unmatched.incrementAndGet();
+            } else if (action instanceof RepeatCheck.Skip) {
               upload.countExisting();
               skipped.incrementAndGet();
             } else if (action instanceof RepeatCheck.Create create && !call.isOn("dry-run")) {
               upload.add(row, create.row().creation());
             } else if (action instanceof RepeatCheck.Overwrite change && !call.isOn("dry-run")) {
               upload.addChange(row, change.row().creation());
-            } else if (action instanceof RepeatCheck.Update update && !call.isOn("dry-run")) {
-              updates.add(row, update.row().update(update.docId()));
+            } else if (action instanceof RepeatCheck.Update found && !call.isOn("dry-run")) {
+              updates.add(row, found.row().update(found.docId()));
             }
             if (notes.isProgressDue()) {
               notes.print(maker.count() + " of " + survey.rows() + " rows are read");
@@ -370,10 +377,15 @@ final class ImportCommand {
         JsonBody.object()
             .json("rows", Long.toString(maker.count()))
             .json("stored", Long.toString(upload.stored() + updates.stored()))
-            .json("existing", Long.toString(upload.existing()))
+            .json("existing", Long.toString(upload.existing() + updates.existing()))
             .json("rejected", Long.toString(rejects.count()));
     check.reportLacking();
-    if (call.isOn("upsert") && check.hasRun() && !call.isOn("dry-run")) {
+    if (unmatched.get() > 0) {
+      notes.print(
+          "Warning: rows that name no document by _docID or --match were skipped (%s)."
+              .formatted(unmatched.get()));
+    }
+    if (call.isOn("upsert") && !call.isOn("fill") && check.hasRun() && !call.isOn("dry-run")) {
       notes.print("Updated documents: " + (updates.stored() + upload.changed()));
     }
     if (call.isOn("append") && upload.existing() > 0) {
@@ -385,7 +397,10 @@ final class ImportCommand {
                       ? "To add the same content again, give the file another name."
                       : "Only rows that get a @generated ID can be stored twice."));
     }
-    if (check.hasRun() && target.key().isEmpty() && upload.existing() > skipped.get()) {
+    if (check.hasRun()
+        && target.key().isEmpty()
+        && !isFillingById
+        && upload.existing() > skipped.get()) {
       notes.print(
           ("Warning: new rows were not added (%s), because they have the first values of a document"
                   + " that may have changed since. A @key, or a new value in a @generated field, keeps them apart.")

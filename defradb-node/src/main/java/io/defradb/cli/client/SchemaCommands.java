@@ -16,13 +16,11 @@ import io.defradb.text.ControlCharacters;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The CLI commands {@code defradb client schema}, which add GraphQL types to a node, patch and
@@ -156,9 +154,7 @@ final class SchemaCommands {
             .texts("Collections", call.list("collection"))
             .flag("MoveDocuments", call.isOn("move-documents"));
     if (peer.startsWith("http://") || peer.startsWith("https://")) {
-      body.json(
-          "Definitions",
-          definitions(OneShotClient.parse(peer), Settings.of(call).trustedCertificates()));
+      body.json("Definitions", definitions(OneShotClient.parse(peer), Settings.of(call)));
     } else {
       body.json("Info", P2pCommands.peer(peer));
     }
@@ -166,10 +162,12 @@ final class SchemaCommands {
     node.print(node.post("/schema/pull", body));
   }
 
-  /** Reads another node's definitions anonymously, so that it gets no token of the caller. */
-  private static String definitions(NodeUrl url, @Nullable Path trusted) throws IOException {
+  /** Reads another node's definitions. It gets no token that the caller has for this node. */
+  private static String definitions(NodeUrl url, Settings settings) throws IOException {
+    Map<String, String> login =
+        settings.peerToken().map(it -> Map.of("Authorization", "Bearer " + it)).orElse(Map.of());
     OneShotClient.Opened response =
-        new OneShotClient(url, Map.of(), PEER_TIMEOUT, PEER_TIMEOUT, trusted)
+        new OneShotClient(url, login, PEER_TIMEOUT, PEER_TIMEOUT, settings.trustedCertificates())
             .open("GET", "/collections", Map.of("get_inactive", "true", "compact", "true"), null);
     try (InputStream body = response.body()) {
       byte[] json = body.readNBytes(DEFINITIONS_BYTES_MAX);
@@ -177,6 +175,13 @@ final class SchemaCommands {
         throw new CommandException(url + ": the definitions are larger than 16 MiB");
       }
       String text = new String(json, StandardCharsets.UTF_8);
+      if (response.status() == 401 || response.status() == 403) {
+        throw new CommandException(
+            url
+                + " needs a login with a role: set "
+                + Settings.PEER_TOKEN
+                + " to an API key or a token of that node");
+      }
       if (response.status() != 200 || JsonSyntaxCheck.find(text) != null) {
         throw new CommandException(
             url

@@ -27,6 +27,8 @@ final class SchemaFileCommands {
   /** The exit code of a dry run that has found differences. */
   private static final int DRIFT = 2;
 
+  private static final int FORBIDDEN = 403;
+
   private SchemaFileCommands() {}
 
   /** {@code isTerminal} tells whether a user can respond to a question. */
@@ -62,13 +64,16 @@ final class SchemaFileCommands {
     byte[] sdl = JsonBody.utf8(text.toString());
     boolean asks = !call.isOn("yes") && !files.contains("-") && isTerminal.getAsBoolean();
     NodeCall node = NodeCall.of(call);
-    JsonNode plan =
-        NodeCall.parse(
-            node.send(
-                "POST",
-                "/schema/apply",
-                asks || call.isOn("dry-run") ? Map.of("dryRun", "true") : Map.of(),
-                sdl));
+    NodeAnswer answer =
+        node.answer(
+            "POST",
+            "/schema/apply",
+            asks || call.isOn("dry-run") ? Map.of("dryRun", "true") : Map.of(),
+            sdl);
+    if (answer.status() == FORBIDDEN && call.isOn("dry-run")) {
+      answer = node.answer("POST", "/schema/compare", Map.of(), sdl);
+    }
+    JsonNode plan = NodeCall.parse(NodeCall.result(answer));
     PrintStream out = console.out();
     boolean hasSteps = !plan.path("steps").isEmpty();
     if (hasSteps || plan.path("undeclared").isEmpty()) {

@@ -38,6 +38,9 @@ public final class Settings {
   /** The environment variable that makes GraphQL errors fail {@code client query}. */
   public static final String FAIL = "DEFRA_FAIL";
 
+  /** The variable with the login for the URL of {@code schema pull}. */
+  public static final String PEER_TOKEN = "DEFRA_PEER_TOKEN";
+
   private static final String ROOT_FLAG = "rootdir";
 
   /** The variable with the caller's private key; not a setting of the configuration file. */
@@ -186,12 +189,18 @@ public final class Settings {
 
   /** Returns the caller's API key or access token, unless {@code --identity} names the caller. */
   public Optional<String> token() {
-    Optional<String> token =
-        Optional.ofNullable(environment.get(TOKEN))
-            .map(String::strip)
-            .filter(it -> call.text("identity").isEmpty());
+    return call.text("identity").isEmpty() ? token(TOKEN) : Optional.empty();
+  }
+
+  /** Returns the API key or token for the node from which {@code schema pull} reads. */
+  public Optional<String> peerToken() {
+    return token(PEER_TOKEN);
+  }
+
+  private Optional<String> token(String variable) {
+    Optional<String> token = Optional.ofNullable(environment.get(variable)).map(String::strip);
     if (token.isPresent() && !token.get().matches("[!-~]+")) {
-      throw new CommandException(TOKEN + " is neither an API key nor an access token");
+      throw new CommandException(variable + " is neither an API key nor an access token");
     }
     return token;
   }

@@ -61,6 +61,13 @@ record ColumnReader(Field field, char decimalMark, DateReader dates) {
     if (field.kind() == FieldKind.INT) {
       requireNoDouble(value.toString());
     }
+    // SQLite has no types for booleans and lists.
+    if (field.kind() == FieldKind.BOOLEAN && value instanceof NumberLiteral) {
+      return bool(value.toString());
+    }
+    if (field.kind().isArray() && value instanceof String text) {
+      return json(text);
+    }
     return field.kind() == FieldKind.STRING ? value.toString() : value;
   }
 

@@ -42,6 +42,7 @@ final class DatabaseNulls {
   static Set<String> amongValues(CsvSample sample) {
     Map<Integer, Set<String>> words = new HashMap<>();
     Set<Integer> typed = new HashSet<>();
+    Map<Integer, Integer> texts = new HashMap<>();
     for (CsvLine line : sample.rows()) {
       for (int i = 0; i < line.cells().size(); i++) {
         String cell = line.cells().get(i);
@@ -49,10 +50,13 @@ final class DatabaseNulls {
           words.computeIfAbsent(i, column -> new HashSet<>()).add(cell);
         } else if (NumberText.isNumber(cell) || DateText.parse(cell) != null) {
           typed.add(i);
+        } else if (!cell.isBlank()) {
+          texts.merge(i, 1, Integer::sum);
         }
       }
     }
     return typed.stream()
+        .filter(it -> texts.getOrDefault(it, 0) <= 1) // the header
         .flatMap(it -> words.getOrDefault(it, Set.of()).stream())
         .collect(Collectors.toSet());
   }

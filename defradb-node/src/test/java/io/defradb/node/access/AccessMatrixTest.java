@@ -45,6 +45,7 @@ class AccessMatrixTest {
           "DELETE /collections/{name}/{docID}",
           "GET /schema",
           "GET /schema/sdl",
+          "POST /schema/compare",
           "GET /mqtt/rejected/members",
           "GET /graphql",
           "POST /graphql",

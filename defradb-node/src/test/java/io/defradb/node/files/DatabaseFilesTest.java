@@ -2,6 +2,7 @@ package io.defradb.node.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.cli.InProcessCli;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The files that databases write by default give a new collection the types of their columns. */
@@ -43,6 +45,49 @@ class DatabaseFilesTest {
         .containsExactly(
             "{'at':'2026-01-31T12:00:00Z','doc':{'k':1},'id':1,'note':'\\'Hi\\'\\nC:\\\\new','ns':[1,2],'paid':true,'raw':'00ff','tags':['a','b c']}",
             "{'at':null,'doc':{},'id':2,'note':'','ns':[],'paid':false,'raw':null,'tags':[]}");
+  }
+
+  @Test
+  void givenJsonOfSqlite_thenNumbersAndTextFitBooleansAndLists() throws IOException {
+    String name = files.add("id: Int @key paid: Boolean ns: [Int!]");
+
+    files
+        .load(
+            name,
+            "[{\"id\":1,\"paid\":1,\"ns\":\"[1,2]\"},\n{\"id\":2,\"paid\":0,\"ns\":null}]",
+            "")
+        .ok();
+
+    assertThat(files.documents(name, "id paid ns"))
+        .containsExactly("{'id':1,'ns':[1,2],'paid':true}", "{'id':2,'ns':null,'paid':false}");
+  }
+
+  @Test
+  void givenTextsOfWhichSomeAreNumbers_thenNullIsAText() throws IOException {
+    String name = files.add("title: String");
+
+    files.load(name, "title\nAlbum\n1989\nNULL\n", "").ok();
+
+    assertThat(files.documents(name, "title")).contains("{'title':'NULL'}");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"@key,name", "'',_docID"})
+  void givenWritesAfterAnExport_whenItFillsANewField_thenTheyStay(String key, String id)
+      throws IOException {
+    String name = files.add("name: String " + key + " fax: String phone: String");
+    files.load(name, "name,fax\na,1\nb,2\nc,3\n", "").ok();
+    String exported = files.export(name, "--fields " + id + ",fax");
+    String writes =
+        "mutation { update_%1$s(filter: {name: {_eq: \"a\"}}, input: {phone: \"new\"}) { name }"
+            + " delete_%1$s(filter: {name: {_eq: \"c\"}}) { name } }";
+    files.cli.run(FileCommands.utf8(writes.replace("%1$s", name)), "client query --fail -").ok();
+
+    InProcessCli.Ran ran = files.load(name, exported, "--fill --rename fax=phone");
+
+    assertThat(files.documents(name, "name phone"))
+        .containsExactly("{'name':'a','phone':'new'}", "{'name':'b','phone':'2'}");
+    assertThat(FileCommands.counts(ran)).as(ran.err()).containsExactly(3, 1, 2, 0);
   }
 
   /** The files are in the forms of mysql --batch, MySQL Workbench, and sqlite3 -header. */

@@ -72,6 +72,22 @@ final class ImportPlan {
     return newIds;
   }
 
+  /** Returns the stored fields whose defaults differ from those of the other node. */
+  List<String> keptDefaults() {
+    List<String> fields = new ArrayList<>();
+    remotes.forEach(
+        (name, remote) -> {
+          CollectionVersion stored = catalog.requireByName(name);
+          for (CollectionField field : remote.fields()) {
+            if (!Objects.equals(
+                stored.field(field.name()).orElse(field).defaultValue(), field.defaultValue())) {
+              fields.add(name + "." + field.name());
+            }
+          }
+        });
+    return List.copyOf(fields);
+  }
+
   List<String> omitted() {
     return List.copyOf(omitted);
   }

@@ -57,6 +57,15 @@ public final class SchemaFile {
    * @throws DefraException INVALID_SCHEMA with all obstacles, INVALID_INDEX, UNIQUE_VIOLATION
    */
   public Differences apply() {
+    Differences found = plan();
+    if (!found.steps().isEmpty()) {
+      catalog.atomically(() -> change(declared(type -> type)));
+    }
+    return found;
+  }
+
+  /** Returns the differences without trying them. Throws INVALID_SCHEMA with all obstacles. */
+  public Differences plan() {
     if (!types.extensions().isEmpty()) {
       throw new DefraException(
           ErrorCode.INVALID_SCHEMA,
@@ -64,12 +73,8 @@ public final class SchemaFile {
           "Name",
           types.extensions().get(0).name());
     }
-    List<CollectionVersion> declared = declared(type -> type);
-    Differences found = compare(declared);
+    Differences found = compare(declared(type -> type));
     requireNone(found.obstacles());
-    if (!found.steps().isEmpty()) {
-      catalog.atomically(() -> change(declared));
-    }
     return found;
   }
 

@@ -73,8 +73,13 @@ public record SchemaImport(Database database) {
    *
    * @param omitted what was not imported, for users
    * @param droppedIds the former IDs of replaced collections
+   * @param keptDefaults the fields whose defaults stay although the other node has others
    */
-  public record Result(List<Change> collections, List<String> omitted, Set<String> droppedIds) {}
+  public record Result(
+      List<Change> collections,
+      List<String> omitted,
+      Set<String> droppedIds,
+      List<String> keptDefaults) {}
 
   /**
    * Imports collections in a transaction of its own. Of a long history, the versions that change
@@ -173,7 +178,11 @@ public record SchemaImport(Database database) {
               outcome(former.get(name), now),
               moved.getOrDefault(name, 0L)));
     }
-    return new Result(List.copyOf(changes), plan.omitted(), Set.copyOf(plan.newIds().keySet()));
+    return new Result(
+        List.copyOf(changes),
+        plan.omitted(),
+        Set.copyOf(plan.newIds().keySet()),
+        plan.keptDefaults());
   }
 
   private static Outcome outcome(@Nullable CollectionVersion former, CollectionVersion now) {

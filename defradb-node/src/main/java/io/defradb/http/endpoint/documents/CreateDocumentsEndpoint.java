@@ -40,6 +40,7 @@ record CreateDocumentsEndpoint() implements Endpoint {
   private static final String SKIP_EXISTING = "skipExisting";
   private static final String SKIP_EQUAL = "skipEqual";
   private static final String UPSERT = "upsert";
+  private static final String FILL = "fill";
   private static final String EXCLUSIVE = "exclusive";
   private static final String RETURN_IDS = "returnIDs";
   private static final int PARSED_TOGETHER_BYTES_MAX = 1 << 20;
@@ -59,6 +60,10 @@ record CreateDocumentsEndpoint() implements Endpoint {
         .query(
             UPSERT,
             "Update the documents whose key or _docID exists; counters are totals",
+            Operations.FLAG)
+        .query(
+            FILL,
+            "Set only the empty fields of the documents whose key or _docID exists, and create none",
             Operations.FLAG)
         .query(
             EXCLUSIVE,
@@ -160,6 +165,7 @@ record CreateDocumentsEndpoint() implements Endpoint {
     private final EncryptionChoice encryption;
     private final boolean isRepeatable;
     private final @Nullable JsonDocuments upserted;
+    private final @Nullable JsonDocuments filled;
     private final @Nullable JsonDocuments compared;
     private final @Nullable List<String> docIds;
     private final boolean isSingle;
@@ -182,6 +188,14 @@ record CreateDocumentsEndpoint() implements Endpoint {
           call.queryFlag(UPSERT)
               ? new JsonDocuments(transaction, call.principal(), collection)
               : null;
+      this.filled =
+          call.queryFlag(FILL)
+              ? new JsonDocuments(transaction, call.principal(), collection)
+              : null;
+      if (filled != null && (isRepeatable || upserted != null)) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT, "fill excludes upsert, skipExisting and skipEqual");
+      }
       if (isRepeatable && upserted != null) {
         String skip = compared == null ? SKIP_EXISTING : SKIP_EQUAL;
         throw new DefraException(
@@ -190,14 +204,21 @@ record CreateDocumentsEndpoint() implements Endpoint {
     }
 
     void check(Map<String, Value> document) {
-      if (upserted == null) {
+      if (upserted == null && filled == null) {
         JsonFields.requireNoDocId(document);
       }
     }
 
     void create(Map<String, Value> document) {
-      last =
-          upserted == null ? createOrSkip(document) : upserted.updateOrUpsert(document, encryption);
+      if (filled != null) {
+        last = filled.fill(document);
+        existing += last == null ? 1 : 0;
+      } else {
+        last =
+            upserted == null
+                ? createOrSkip(document)
+                : upserted.updateOrUpsert(document, encryption);
+      }
       if (docIds != null) {
         docIds.add(last == null ? "" : last.text());
       }
@@ -223,13 +244,14 @@ record CreateDocumentsEndpoint() implements Endpoint {
 
     /** Clients of the Go node expect no body, so only a flag asks for one. */
     Response answer() {
-      if (!isRepeatable && docIds == null) {
+      boolean hasCounts = isRepeatable || filled != null;
+      if (!hasCounts && docIds == null) {
         return isSingle && last != null
             ? new Response.Created(collection.name() + "/" + last.text())
             : Response.empty();
       }
       var json = new JsonWriter().beginObject();
-      if (isRepeatable) {
+      if (hasCounts) {
         json.name("Created").number(created).name("Existing").number(existing);
       }
       if (docIds != null) {

@@ -17,6 +17,8 @@ import io.defradb.json.JsonShape;
  * text, or only shows the steps.
  */
 record ApplySchemaEndpoint(Database database) implements Endpoint {
+  static final JsonShape PLAN = JsonShape.of("plan").texts("steps").texts("undeclared");
+
   @Override
   public Operation operation() {
     return Operation.guarded(
@@ -28,7 +30,7 @@ record ApplySchemaEndpoint(Database database) implements Endpoint {
             "Make the types equal to those of an SDL text")
         .query("dryRun", "Try the steps, and change nothing", "{\"type\":\"boolean\"}")
         .textBody(SchemaEndpoints.TEXT_SCHEMA)
-        .answers(JsonShape.of("plan").texts("steps").texts("undeclared").schema())
+        .answers(PLAN.schema())
         .codedErrors();
   }
 
@@ -44,7 +46,7 @@ record ApplySchemaEndpoint(Database database) implements Endpoint {
     }
   }
 
-  private static Response response(SchemaFile.Differences differences) {
+  static Response response(SchemaFile.Differences differences) {
     var json = new JsonWriter().beginObject().name("steps").beginArray();
     differences.steps().forEach(json::string);
     json.endArray().name("undeclared").beginArray();

@@ -92,6 +92,14 @@ record PullSchemaEndpoint(SchemaImport schemaImport, @Nullable Replication repli
   private static Response response(SchemaImport.Result result) {
     var json = new JsonWriter().beginObject().name("Collections").beginArray();
     List<String> omitted = new ArrayList<>(result.omitted());
+    result
+        .keptDefaults()
+        .forEach(
+            field ->
+                omitted.add(
+                    "the default of "
+                        + field
+                        + ", because this node has its own: change it with `schema apply`"));
     for (SchemaImport.Change change : result.collections()) {
       json.beginObject().name("Name").string(change.name());
       json.name("CollectionID").string(change.collectionId());

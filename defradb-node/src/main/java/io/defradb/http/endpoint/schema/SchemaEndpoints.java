@@ -27,6 +27,7 @@ public final class SchemaEndpoints {
     return List.of(
         new AddSchemaEndpoint(editor),
         new ApplySchemaEndpoint(database),
+        new CompareSchemaEndpoint(),
         new PrintSchemaEndpoint(),
         new PatchSchemaEndpoint(editor, lenses),
         new DescribeSchemaEndpoint(editor),

@@ -112,11 +112,14 @@ public record JsonDocuments(
 
   /** Returns the document that has the key among these values, like {@link #get}. */
   public Optional<JsonWriter> getByKey(@Nullable Object input) {
-    Map<String, Value> key =
-        DeclaredKey.require(
-            collection, ValueConverter.EXACT.document(input, new JsonFields(collection)));
+    return Optional.ofNullable(
+            byKey(ValueConverter.EXACT.document(input, new JsonFields(collection))))
+        .map(this::print);
+  }
+
+  private @Nullable StoredDocument byKey(Map<String, Value> values) {
     var finder = new KeyFinder(transaction.documents(principal), transaction.local());
-    return Optional.ofNullable(finder.find(collection, key).live()).map(this::print);
+    return finder.find(collection, DeclaredKey.require(collection, values)).live();
   }
 
   /**
@@ -177,6 +180,38 @@ public record JsonDocuments(
     StoredDocument stored = stored(DocIds.parse(docId.value()));
     requireActive(stored);
     transaction.writer(principal).update(collection, stored.docId(), differences(stored, wanted));
+    return stored.docId();
+  }
+
+  /**
+   * Gives these values to the empty fields of the document that their {@code _docID} or key names.
+   * Returns its DocID; {@code null} if it has no such field, or does not exist.
+   */
+  public @Nullable DocId fill(Map<String, Value> document) {
+    Map<String, Value> wanted = new LinkedHashMap<>(document);
+    StoredDocument stored;
+    if (wanted.remove(JsonFields.DOC_ID) instanceof Value.Text docId) {
+      stored = stored(DocIds.parse(docId.value()));
+    } else {
+      stored = byKey(wanted);
+    }
+    if (stored == null || stored.isDeleted()) {
+      return null;
+    }
+    for (String name : document.keySet()) {
+      int at = collection.indexOf(name);
+      if (at >= 0 && !collection.fields().get(at).isStored()) {
+        at = collection.indexOf(name + "_id");
+      }
+      if (at >= 0 && (stored.isHidden(at) || !stored.value(at).isNull())) {
+        wanted.remove(name);
+      }
+    }
+    Map<String, Value> changes = differences(stored, wanted);
+    if (changes.isEmpty()) {
+      return null;
+    }
+    transaction.writer(principal).update(collection, stored.docId(), changes);
     return stored.docId();
   }
 
