@@ -5,6 +5,28 @@ const PING_MS = 2500;
 /** A leader that has missed this many pings is frozen. */
 const MISSED_MAX = 4;
 
+/**
+ * Runs work under a lock, unless the signal is aborted first. Chromium keeps a request that is
+ * aborted at once, so this function does not wait for its rejection.
+ */
+export function withLock(
+  name: string,
+  options: LockOptions,
+  signal: AbortSignal,
+  work: () => Promise<void>,
+): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const giveUp = () => resolve();
+    signal.addEventListener("abort", giveUp);
+    navigator.locks
+      .request(name, options.steal ? options : { ...options, signal }, () => {
+        signal.removeEventListener("abort", giveUp);
+        return signal.aborted ? undefined : work();
+      })
+      .then(resolve, (error) => (signal.aborted ? resolve() : reject(error)));
+  });
+}
+
 /** Chooses the one tab of a database that uses the network, and replaces it if it is frozen. */
 export class Election {
   private missed = 0;
@@ -41,14 +63,11 @@ export class Election {
       const elected = new AbortController();
       const isFrozen = this.watch(AbortSignal.any([elected.signal, signal]), term);
       let leading: Promise<void> | undefined;
-      const options = isStealing ? { steal: true } : { signal };
-      await navigator.locks
-        .request(this.name, options, () => {
-          elected.abort();
-          leading = this.lead(signal);
-          return leading;
-        })
-        .catch(() => {}); // another tab has taken the lock, or this tab has stopped waiting
+      await withLock(this.name, { steal: isStealing }, signal, () => {
+        elected.abort();
+        leading = this.lead(signal);
+        return leading;
+      }).catch(() => {}); // another tab has taken the lock
       term.abort();
       isStealing = await isFrozen;
       await leading;

@@ -1,10 +1,10 @@
 import { addRxPlugin, type RxCollection, type RxDatabase, type RxStorage } from "rxdb";
+import { rejectUnfitValues } from "./checks.js";
 import { Journal } from "./journal.js";
 import { persistence, startRun } from "./lifetime.js";
 import { MIGRATION_PLUGIN } from "./migration.js";
 import { Replication, type ReplicationOptions } from "./replication.js";
 import { DEFRADB, withTracking } from "./storage.js";
-import { fieldNamesOf, requireExact, type Values } from "./values.js";
 
 export type { Problem } from "./journal.js";
 export type { Status } from "./leader.js";
@@ -36,9 +36,9 @@ export async function replicateDefraDB(options: ReplicationOptions): Promise<Rep
   const refusal = "the database is already replicated: pass all its collections in one call";
   return startRun(database, collections, refusal, async () => {
     const journal = await Journal.open(database);
-    collections.forEach(rejectInexactValues);
+    await rejectUnfitValues(options.collections, journal);
     void persistence(options.persist);
-    return new Replication(database, await database.storageToken, journal, options);
+    return new Replication(database, await database.storageToken, journal, options).open();
   });
 }
 
@@ -57,16 +57,4 @@ function requireDatabase(collections: RxCollection[]): RxDatabase {
     throw new Error("several tabs need Web Locks: without them, set multiInstance to false");
   }
   return database;
-}
-
-/** Makes a write fail if the storage would alter one of its values. */
-function rejectInexactValues(collection: RxCollection): void {
-  const names = fieldNamesOf(collection.schema.jsonSchema);
-  const check = (document: Values) => {
-    for (const name of names) {
-      requireExact(name, document[name]);
-    }
-  };
-  collection.preInsert(check, false);
-  collection.preSave(check, false);
 }

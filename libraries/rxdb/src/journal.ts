@@ -6,7 +6,7 @@ import {
   type RxDocumentData,
   type RxJsonSchema,
 } from "rxdb";
-import { map, type Observable } from "rxjs";
+import { map, mergeMap, type Observable } from "rxjs";
 import type { Values } from "./values.js";
 
 /** A difference between this database and the node that needs the application's attention. */
@@ -150,6 +150,14 @@ export class Journal {
 
   dismiss(id: string): Promise<void> {
     return this.put({ id, isProblem: true, json: "" }, true);
+  }
+
+  /** Emits the state that any tab saves from now on. */
+  changes$<T>(id: string): Observable<T> {
+    return this.storage.changeStream().pipe(
+      mergeMap(({ events }) => events.filter((it) => it.documentId === id)),
+      map(({ documentData }) => JSON.parse(documentData.json)),
+    );
   }
 
   problems$(): Observable<Problem[]> {

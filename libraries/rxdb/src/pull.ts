@@ -1,3 +1,4 @@
+import { TIMES } from "./checks.js";
 import type { Inbox } from "./inbox.js";
 import type { Journal, Problem } from "./journal.js";
 import { Layout } from "./layout.js";
@@ -75,6 +76,14 @@ export class Pull {
       }
       local.layout = new Layout(local, description);
     }
+    const timesOf = (name: string) =>
+      this.layout(name)
+        .fieldsWith()
+        .flatMap((it) => (it.isTime ? it.name : []));
+    await this.journal.save(
+      TIMES,
+      Object.fromEntries([...this.inboxes.keys()].map((name) => [name, timesOf(name)])),
+    );
   }
 
   layout(name: string): Layout {

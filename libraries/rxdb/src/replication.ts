@@ -1,5 +1,6 @@
 import type { RxCollection, RxDatabase } from "rxdb";
 import { BehaviorSubject, distinctUntilChanged, type Observable } from "rxjs";
+import { withLock } from "./election.js";
 import { guardWrites } from "./instance.js";
 import type { Journal, Problem } from "./journal.js";
 import { Leader, type Status } from "./leader.js";
@@ -78,7 +79,11 @@ export class Replication {
         ping: "joined",
         report: "status",
       },
-      (term) => (database.multiInstance ? this.leadBesideOlderTabs(name, term) : this.lead(term)),
+      // A leader with an older version of this package holds the lock, and cannot be replaced.
+      (term) =>
+        database.multiInstance
+          ? withLock(name, { mode: "shared" }, term, () => this.lead(term))
+          : this.lead(term),
       (message) => this.receive(message),
     );
     this.unreported = new Unreported(
@@ -96,6 +101,13 @@ export class Replication {
     });
     this.ended = this.run().catch((error) => this.halt("failed", `${error}`));
     void this.watch();
+  }
+
+  /** @internal Counts the unsent edits of earlier runs, so that the first status is true. */
+  async open(): Promise<this> {
+    await this.unreported.scan().catch(() => {}); // the leader reports a failing storage
+    this.publish();
+    return this;
   }
 
   get isStopped(): boolean {
@@ -209,13 +221,6 @@ export class Replication {
       const { signal } = this.candidacy;
       await (this.login.refusal$.value ? pause(WATCH_MS, signal) : this.tabs.compete(signal));
     }
-  }
-
-  /** Waits while a tab with an older version of this package leads, which cannot be replaced. */
-  private async leadBesideOlderTabs(lock: string, signal: AbortSignal): Promise<void> {
-    await navigator.locks
-      .request(lock, { signal, mode: "shared" }, () => this.lead(signal))
-      .catch((error) => signal.aborted || Promise.reject(error));
   }
 
   private async lead(term: AbortSignal): Promise<void> {

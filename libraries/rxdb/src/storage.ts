@@ -75,6 +75,7 @@ function protectTracking(instance: Instance): void {
         context,
       );
     }
+    rows.forEach(keepDocID);
     const result = await bulkWrite(await withStoredTracking(instance, rows, primaryKey), context);
     const byId =
       result.error.length > 0
@@ -94,6 +95,14 @@ function protectTracking(instance: Instance): void {
   unvalidatedWrites.set(instance, instance.bulkWrite);
   // A purged tombstone would take its unsent write with it.
   instance.cleanup = async (age) => (await hasUnsentTombstone(instance)) || cleanup(age);
+}
+
+/** An upsert replaces the whole document. RxDB returns the documents of the rows that it has passed. */
+function keepDocID(row: Row): void {
+  const { previous, document } = row;
+  if (previous?._deleted === false && DEFRADB in previous._meta && document[DOC_ID] === undefined) {
+    row.document = { ...document, ...pick(previous, [DOC_ID]) };
+  }
 }
 
 /**

@@ -36,6 +36,16 @@ export class Unreported {
     return this.locals.reduce((sum, { pending }) => sum + pending.size, 0);
   }
 
+  /** Marks the stored edits, except those that a leader has sent meanwhile. */
+  async scan(): Promise<void> {
+    for (const local of this.locals) {
+      await local.scan(0);
+      local.ids.clear();
+      local.docIDs.clear();
+      await local.recount();
+    }
+  }
+
   /** A report of no edits may be older than a write, so the documents are read again. */
   noteReport(pending: number): void {
     if (pending > 0) {

@@ -28,7 +28,7 @@ export function Page({ tasks, session }: { tasks: Tasks; session: Session }) {
   };
   const undo = (task: Task) => tasks.insert(task).then(() => setDeleted(undefined), setFault);
   const logOut = async () => {
-    if (!status?.pending || confirm("Discard the changes that were not sent?")) {
+    if (status?.pending === 0 || confirm("Discard the changes that were not sent?")) {
       await tasks.database.remove();
       setSession(null);
     }

@@ -56,6 +56,8 @@ export class TabPeer implements Peer {
   private ended: Promise<unknown> = Promise.resolve();
 
   private links: LinkStatus[] = [];
+  /** Whether RxDB shows all that has arrived up to a live link with a node. */
+  private isShown = false;
   private end: Pick<PeerStatus, "state" | "error" | "peers"> | undefined;
   private isPersistent = false;
   private faults: { storage?: string; network?: string; browsers?: string } = {};
@@ -240,10 +242,12 @@ export class TabPeer implements Peer {
     const { catalog } = this.context;
     try {
       await this.publish();
+      const isLive = this.links.some(({ isNode, state }) => isNode && state === "live");
       await catalog.load();
       for (const mirror of catalog.mirrors) {
         await mirror.catchUp();
       }
+      this.isShown = isLive;
       this.faults.storage = undefined;
     } catch (error) {
       this.faults.storage = messageOf(error);
@@ -277,7 +281,8 @@ export class TabPeer implements Peer {
     const best = STATES.flatMap((state) => nodes.filter((it) => it.state === state))[0];
     const fault = this.faults.storage ?? this.faults.network;
     const error = fault ?? best?.error ?? this.faults.browsers;
-    const state = fault === undefined ? (best?.state ?? "connecting") : "failed";
+    const isLoading = best === undefined || (best.state === "live" && !this.isShown);
+    const state = fault !== undefined ? "failed" : isLoading ? "connecting" : best.state;
     const { isPersistent, links: peers } = this;
     return {
       state,

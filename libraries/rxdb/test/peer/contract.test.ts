@@ -92,6 +92,50 @@ export default function contractTests(): void {
         assert.deepEqual(await stored("id"), [{ id: "paused" }, { id: "resumed" }]);
       });
 
+      it("starts again at once in a tab that does not lead", { timeout: 60_000 }, async () => {
+        const { tab } = await joinIn(mode);
+
+        const other = await tab.another({ isStrict: true });
+
+        await other.awaitStatus({ state: "live" });
+      });
+
+      it("is live only when the documents are shown, and counts unsent writes from the start", async () => {
+        const { type, tab } = await joinIn(mode);
+        await node.call(
+          "POST",
+          `collections/${type}`,
+          Array.from({ length: 600 }, (_, n) => ({ id: `${n}` })),
+        );
+        await tab.goOffline();
+        await tab.insert({ id: "unsent" });
+        const fresh = await (await world.newTabIn(mode, type)).load();
+
+        const shown = await fresh.run(async ({ peer, items }) => {
+          await new Promise((done) =>
+            peer.status$.subscribe((it) => it.state === "live" && done(0)),
+          );
+          return (await items.find().exec()).length;
+        });
+        await tab.load();
+
+        assert.deepEqual([shown, (await tab.run((app) => app.first))?.pending], [600, 1]);
+      });
+
+      it("keeps the DocID in an upsert, and rejects a date without a time at once", async () => {
+        const settings = { properties: { due: { type: "string" } } };
+        const { tab } = await joinIn(mode, "due: DateTime", settings);
+        await tab.insert({ id: "a", title: "same" });
+        await tab.sync();
+        const before = await tab.all();
+
+        await tab.run(async ({ items }) => void (await items.upsert({ id: "a", title: "same" })));
+        await assert.rejects(tab.insert({ id: "b", due: "2030-03-01" }), /due: /);
+        await tab.sync();
+
+        assert.deepEqual(await tab.all(), before);
+      });
+
       it("shows the documents of an old version in a version with a required field", async () => {
         const { type, tab, stored } = await joinIn(mode, "rank: Int");
         await tab.insert({ id: "own" });

@@ -20,6 +20,8 @@ export interface Settings extends Omit<PeerOptions, "database" | "browsers"> {
   /** The node's HTTP API, which selects the client mode. */
   url?: string;
   required?: string[];
+  /** Starts, stops and starts, as React's StrictMode does. */
+  isStrict?: boolean;
   browsers?: string[];
   /** Replaces or adds properties of the RxDB schema. */
   properties?: object;
@@ -37,7 +39,9 @@ export class App {
   start!: () => Promise<Peer>;
   /** The last status, also after the end of the sync. */
   last: object | undefined;
-  readonly latest = (status: object) => {
+  first: { pending: number } | undefined;
+  readonly latest = (status: { pending: number }) => {
+    this.first ??= status;
     this.last = status;
   };
   database!: RxDatabase;
@@ -55,6 +59,7 @@ export class App {
       otherType,
       url,
       required = [],
+      isStrict,
       ...options
     } = settings;
     const dexie = getRxStorageDexie();
@@ -97,6 +102,9 @@ export class App {
       url
         ? (replicateDefraDB({ url, collections: { [type]: this.items } }) as Promise<never>)
         : startDefraDBPeer({ ...options, database: this.database, browsers: this.browsers });
+    if (isStrict) {
+      void this.start().then((it) => it.stop());
+    }
     if (!isPlain) {
       this.peer = await this.start();
       this.peer.status$.subscribe(this.latest);
