@@ -9,6 +9,7 @@ import * as history from './history/page.js';
 import * as collections from './pages/collections.js';
 import * as feed from './pages/feed.js';
 import * as fleet from './pages/fleet.js';
+import * as logins from './pages/logins.js';
 import * as overview from './pages/overview.js';
 import * as peers from './pages/peers.js';
 import * as query from './pages/query.js';
@@ -29,6 +30,7 @@ const PAGES = new Map(Object.entries({
   peers: [peers],
   fleet: [fleet],
   feed: [feed],
+  logins: [logins],
 }));
 
 let leaving = null;

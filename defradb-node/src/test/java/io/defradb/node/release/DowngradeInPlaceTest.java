@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,22 @@ class DowngradeInPlaceTest {
       switchWithBacklog(programs.get(stage));
       checkStage(stage);
     }
+  }
+
+  @Test
+  void givenANodeThatAdmitsNoPeer_whenItGoesBackAndForward_thenItIsClosedAgain() throws Exception {
+    hub = new NodeProcess(CURRENT, folder.resolve("hub"));
+    device = new NodeProcess(CURRENT, folder.resolve("device"));
+    hub.start();
+    hub.send("POST", "/p2p/admissions/close", "{}");
+
+    for (NodeProgram program : List.of(RELEASE_0_3_0, CURRENT)) {
+      hub.stop();
+      hub.startAs(program);
+      hub.assertIntact();
+    }
+
+    assertThat(hub.get("/p2p/admissions").get("closed").asBoolean()).isTrue();
   }
 
   @AfterEach

@@ -16,7 +16,7 @@ public record Problem(
     Cause cause, String collection, String docId, String field, String commit, String detail) {
   /** The remedy of a {@link Cause#LOST_WRITE}. */
   public static final String LOST_WRITE_REMEDY =
-      "Fetch the document with `p2p document sync` and write again. If its type only flows up, write the value at a hub";
+      "Fetch the document with `p2p document sync` and write again. In a fleet, write a type that only flows up at a hub";
 
   /** The kind of a problem. Its label is stored and sent to peers. */
   public enum Cause {

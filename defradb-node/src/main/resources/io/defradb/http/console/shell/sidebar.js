@@ -6,7 +6,7 @@ import { icon } from '../ui/icons.js';
 import { loginButton } from './login.js';
 import { toggleTheme } from './theme.js';
 
-const SECTIONS = { overview: 'Overview', query: 'Query', collections: 'Schema', feed: 'Changes', peers: 'Peers', fleet: 'Fleet' };
+const SECTIONS = { overview: 'Overview', query: 'Query', collections: 'Schema', feed: 'Changes', peers: 'Peers', fleet: 'Fleet', logins: 'Roles and keys' };
 
 export function drawSidebar({ section, path, caller, collections }) {
   const open = ['documents', 'collections'].includes(section) ? path[0] : undefined;

@@ -65,6 +65,7 @@ interface FleetCases extends ConsoleCases {
     page().go("fleet");
     page().expect("td.problem", "pressure");
     page().picture("fleet");
+    page().pictureOfPhone("fleet");
 
     page().click("#next");
     page().expectAll("#range", "101 to 200 of 1,000");

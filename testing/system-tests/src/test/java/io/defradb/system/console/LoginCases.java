@@ -1,9 +1,11 @@
 package io.defradb.system.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.client.DefraClient;
+import io.defradb.error.DefraException;
 import io.defradb.testing.FreePorts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -63,8 +65,39 @@ interface LoginCases extends ConsoleCases {
       page().type("#token", token + Keys.ENTER);
       page().expect("#caller", "did:key:");
       page().expect(".title", "2 documents");
+
+      manageLogins(address);
     } finally {
       page().driver.get("http://" + shop().address + "/#collections");
+    }
+  }
+
+  /** Creates a role and a key, which works until it is revoked. */
+  private void manageLogins(String address) throws Exception {
+    page().go("logins");
+    page().click("#add-role");
+    page().type("#name", "payroll");
+    page().click("input[name=Reads][value=Wage]");
+    page().confirm();
+    page().expect("main", "payroll");
+    page().click("#add-key");
+    page().type("#name", "ben");
+    page().click("input[value=payroll]");
+    page().click("dialog .main");
+    String key = page().see("#new-key").getText();
+    page().click("dialog .cancel");
+    page().expect("main", "ben");
+    page().picture("logins");
+    page().pictureOfPhone("logins");
+    assertThat(page().audit()).isEmpty();
+
+    try (DefraClient ben = Shop.login(address, key)) {
+      assertThat(Shop.send(ben, "GET", "/node/caller", "").get("read")).hasToString("[\"Wage\"]");
+      page().click("button[aria-label$='of ben']");
+      page().confirm();
+      page().expect("#notice", "Revoked the key.");
+      assertThatThrownBy(() -> Shop.send(ben, "GET", "/node/caller", ""))
+          .isInstanceOf(DefraException.class);
     }
   }
 

@@ -56,6 +56,7 @@ interface OperationCases extends ConsoleCases {
     page().expect(".replicator", "pushesCustomer");
     page().expect(".replicator .problem", "unreachable");
     page().picture("peers");
+    page().pictureOfPhone("peers");
     for (String id : List.of(peerId, ABSENT_PEER)) {
       page().click(".replicator button[aria-label$='" + id + "']");
       page().confirm();

@@ -194,6 +194,12 @@ final class Page implements AutoCloseable {
     Files.write(PICTURES.resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
   }
 
+  void pictureOfPhone(String name) throws IOException {
+    setWidth(360);
+    picture(name + "-phone");
+    setWidth(1280);
+  }
+
   @Override
   public void close() {
     driver.quit();
