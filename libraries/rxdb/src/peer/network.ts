@@ -58,6 +58,11 @@ export function parseBrowsers(texts: string[]): { ids: string[]; error?: string 
   };
 }
 
+/** js-libp2p takes a relayed connection for direct if the relay's address has a path. */
+function isDirect({ direct, limits }: Connection): boolean {
+  return direct && limits === undefined;
+}
+
 function withoutPath(address: Multiaddr): Multiaddr {
   return multiaddr(`${address}`.replace(/\/http-path\/[^/]+/, ""));
 }
@@ -104,7 +109,7 @@ export class Network {
     await serve(BLOCK_PARTS, (stream) => server.part(stream));
     await serve(SUB_DAG, (stream) => server.blocks(stream));
     libp2p.addEventListener("connection:open", ({ detail }) => {
-      if (detail.direct && detail.direction === "inbound") {
+      if (isDirect(detail) && detail.direction === "inbound") {
         onConnection();
       }
     });
@@ -160,16 +165,13 @@ export class Network {
 
   private open(id: string): Connection | undefined {
     const connections = this.libp2p.getConnections(peerIdFromString(id));
-    return connections.find(({ direct, status }) => direct && status === "open");
+    return connections.find((it) => isDirect(it) && it.status === "open");
   }
 
   private dial(addresses: Multiaddr[], stopped: AbortSignal): Promise<Connection> {
     const signal = AbortSignal.any([stopped, AbortSignal.timeout(DIAL_MS)]);
     return this.libp2p.dial(addresses, { signal }).catch((error) => {
       const address = `${addresses[0]}`;
-      if (address.includes("/p2p-circuit")) {
-        throw new Error("the browser is not online, or cannot be reached");
-      }
       throw new Error(
         /identity key/.test(messageOf(error))
           ? `${address}: the node has another peer ID`
@@ -224,16 +226,19 @@ export class Network {
     return {
       connect: async (signal) => {
         const relays = [...this.nodes.keys()].flatMap((node) => this.open(node)?.remoteAddr ?? []);
-        const open = this.open(id);
-        if (open === undefined && relays.length === 0) {
+        if (this.open(id) === undefined && relays.length === 0) {
           throw new Error("no node is connected that could introduce the browser");
         }
         const addresses = relays.map((it) =>
           withoutPath(it).encapsulate(`/p2p-circuit/webrtc/p2p/${id}`),
         );
+        if (this.open(id) === undefined) {
+          // The dial can fail because the other browser has dialled first.
+          await this.dial(addresses, signal).catch(() => {});
+        }
         return (
-          open ??
-          this.dial(addresses, signal).catch((error) => this.open(id) ?? Promise.reject(error))
+          this.open(id) ??
+          Promise.reject(new Error("the browser is not online, or cannot be reached"))
         );
       },
       prepare: async () => undefined,
