@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ConsoleFileTest {
   private static final Pattern LINK =
-      Pattern.compile("(?:href|src)=\"/console/([^\"]+)\"|from '(\\.[^']+)'");
+      Pattern.compile("(?:href|src)=\"console/([^\"]+)\"|from '(\\.[^']+)'");
 
   @Test
   void givenThePage_whenItsLinksAreFollowed_thenEveryFileIsThere() {

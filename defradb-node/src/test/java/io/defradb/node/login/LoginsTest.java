@@ -205,7 +205,7 @@ class LoginsTest {
                 .withHeaders("Authorization", basic, "Accept", "text/html")
                 .page("/")
                 .body())
-        .contains("<title>DefraDB</title>", "/console/main.js");
+        .contains("<title>DefraDB</title>", "src=\"console/main.js\"");
     assertThat(node.anonymous.withHeaders("Authorization", "Basic YTpi").page("/").statusCode())
         .isEqualTo(401);
     for (Map.Entry<String, Integer> origin :
