@@ -1,4 +1,4 @@
-import type { RxCollection, RxDocument } from "rxdb";
+import type { RxCollection } from "rxdb";
 import type { Journal } from "./journal.js";
 import { canonicalTime } from "./time.js";
 import { fieldNamesOf, requireExact, type Values } from "./values.js";
@@ -10,7 +10,10 @@ type Times = Record<string, string[] | undefined>;
 
 const checked = new WeakSet<RxCollection>();
 
-/** Makes a write fail if the storage would alter one of its values, or the node reject a time. */
+/**
+ * Makes a write fail if the storage would alter one of its values. An insert also fails for a time
+ * that the node would reject, because the whole document would vanish later.
+ */
 export async function rejectUnfitValues(
   collections: Record<string, RxCollection>,
   journal: Journal,
@@ -25,22 +28,23 @@ export async function rejectUnfitValues(
       times = next;
     });
     const names = fieldNamesOf(collection.schema.jsonSchema);
-    const check = (document: Values, before?: RxDocument<Values>) => {
+    const check = (document: Values) => {
       for (const name of names) {
-        const value = document[name] ?? null;
-        requireExact(name, value);
-        if (times?.[type]?.includes(name) && value !== null && value !== before?.get(name)) {
-          requireTime(name, value);
-        }
+        requireExact(name, document[name]);
       }
     };
-    collection.preInsert((document) => check(document), false);
     collection.preSave(check, false);
+    collection.preInsert((document: Values) => {
+      check(document);
+      for (const name of times?.[type] ?? []) {
+        requireTime(name, document[name] ?? null);
+      }
+    }, false);
   }
 }
 
 function requireTime(name: string, value: unknown): void {
-  if (typeof value !== "string" || canonicalTime(value) === undefined) {
+  if (value !== null && canonicalTime(`${value}`) === undefined) {
     throw new Error(`${name}: the value is not a time with its zone; write it with toISOString()`);
   }
 }
