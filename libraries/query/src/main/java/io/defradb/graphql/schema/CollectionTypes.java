@@ -84,6 +84,13 @@ final class CollectionTypes {
         : "Float";
   }
 
+  /** Without these declarations, the aggregates of a type's groups keep the Go node's types. */
+  private static boolean hasDeclarations(CollectionVersion type) {
+    return type.identity().hasKey()
+        || !type.identity().generated().isEmpty()
+        || !type.identity().decimals().isEmpty();
+  }
+
   private void generate() {
     types.add(object());
     types.add(filter());
@@ -114,7 +121,7 @@ final class CollectionTypes {
               resultType(
                   function,
                   Stream.concat(
-                      Stream.of(collection),
+                      Stream.of(collection).filter(CollectionTypes::hasDeclarations),
                       members.stream()
                           .filter(Member.Many.class::isInstance)
                           .map(Member::related))));
