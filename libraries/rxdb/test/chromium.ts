@@ -35,16 +35,12 @@ export async function bundle(entry: string, globalName?: string): Promise<string
   return text;
 }
 
-/** Stops a tab in a synchronous request, and returns the function that lets it continue. */
-export async function freeze(t: TestContext, page: Page): Promise<() => Promise<void>> {
+/** Stops a tab that has called `allowFreezing`, and returns the function that lets it continue. */
+export async function freeze(t: TestContext, page: Page, whileReading = false) {
   const server = createServer();
   const url = `http://127.0.0.1:${await listen(server)}`;
   t.after(() => server.close().closeAllConnections());
-  const frozen = page.evaluate((target) => {
-    const request = new XMLHttpRequest();
-    request.open("GET", target, false);
-    request.send();
-  }, url);
+  const frozen = page.evaluate(`freezeTab("${url}", ${whileReading})`);
   const [, response] = await once(server, "request");
   return () => {
     response.setHeader("Access-Control-Allow-Origin", "*").end();

@@ -3,6 +3,9 @@ import { type Replication, replicateDefraDB, withDefraDB } from "defradb-rxdb";
 import { createRxDatabase, type RxCollection, removeRxDatabase } from "rxdb";
 import { getRxStorageDexie } from "rxdb/plugins/storage-dexie";
 import { firstValueFrom } from "rxjs";
+import { allowFreezing } from "./freezer.js";
+
+allowFreezing();
 
 let tasks: RxCollection;
 let replication: Replication;

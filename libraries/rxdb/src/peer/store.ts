@@ -133,7 +133,8 @@ export class Store {
   }
 
   async putSetting(name: string, value: unknown): Promise<void> {
-    await this.database.put("settings", value, name);
+    const transaction = this.database.transaction("settings", "readwrite");
+    await Promise.all([transaction.store.put(value, name), transaction.commit(), transaction.done]);
   }
 
   /** Makes a DID the user of the store unless it has one, and returns its user. */
@@ -255,8 +256,13 @@ export class Store {
     }
   }
 
+  /**
+   * Returns a store for requests that are made at once. The browser then ends the transaction
+   * without this tab, so it cannot block the other tabs if this tab freezes.
+   */
   private read<Name extends Names[number]>(name: Name) {
     const transaction = this.database.transaction(name);
+    queueMicrotask(() => transaction.commit());
     transaction.done.catch(() => {}); // its requests fail too
     return transaction.objectStore(name);
   }

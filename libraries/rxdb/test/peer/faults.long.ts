@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { cp, rename, rm } from "node:fs/promises";
 import { it } from "node:test";
+import { setTimeout } from "node:timers/promises";
 import { freeze } from "../chromium.js";
 import { eventually } from "../node.js";
 import { world } from "./world.js";
@@ -92,15 +93,17 @@ export default function faultTests(): void {
     assert.equal((await world.converged(type, tab)).length, written + 1);
   });
 
-  it("replaces a frozen tab, which follows again when it thaws", async (t) => {
+  it("replaces a tab that freezes while it reads, which follows again when it thaws", async (t) => {
     const type = await world.addType();
     const leader = await world.join(type);
     const follower = await leader.another();
     await leader.insert({ id: "before" });
     await world.converged(type, leader, follower);
 
-    const thaw = await freeze(t, leader.page);
-    await follower.insert({ id: "during" });
+    const thaw = await freeze(t, leader.page, true);
+    const inserted = follower.insert({ id: "during" }).then(() => "inserted");
+    const beforeAbort = setTimeout(45_000, "waits for Chromium's abort", { ref: false });
+    assert.equal(await Promise.race([inserted, beforeAbort]), "inserted");
     await eventually(follower.sync);
 
     assert.equal((await world.converged(type, follower)).length, 2);

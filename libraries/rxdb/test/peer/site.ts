@@ -12,7 +12,9 @@ import { RxDBMigrationSchemaPlugin } from "rxdb/plugins/migration-schema";
 import { getRxStorageDexie } from "rxdb/plugins/storage-dexie";
 import { wrappedValidateAjvStorage } from "rxdb/plugins/validate-ajv";
 import { BehaviorSubject, firstValueFrom } from "rxjs";
+import { allowFreezing } from "../freezer.js";
 
+allowFreezing();
 addRxPlugin(RxDBMigrationSchemaPlugin);
 
 export interface Settings extends Omit<PeerOptions, "database" | "browsers"> {
