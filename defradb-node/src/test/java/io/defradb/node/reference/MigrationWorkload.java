@@ -62,7 +62,7 @@ final class MigrationWorkload {
   void write(int documents, int longest) throws Exception {
     send("POST", "/schema", SDL);
     List<String> people = create("Person", documents / 2, this::person);
-    change("Person", people);
+    List<String> deletions = change("Person", people);
     patch("Person", "nick", true);
     people.addAll(
         create("Person", documents / 5, i -> person(documents + i) + ",nick:\"N" + i + "\""));
@@ -70,6 +70,7 @@ final class MigrationWorkload {
         "Pet",
         documents / 5,
         i -> "name:\"pet" + i + "\",owner:\"" + people.get(random.nextInt(people.size())) + "\"");
+    run(deletions); // existing links stay, but new links to deleted documents are rejected
     patch("Pet", "color", false); // the active version is not the last one
     List<String> payments =
         create("Payment", documents / 10, i -> "cents:" + i + ",note:\"" + text(20) + "\"");
@@ -160,9 +161,13 @@ final class MigrationWorkload {
     return text.append("ä").toString();
   }
 
-  /** Updates a third of the documents up to five times, including counters, and deletes a tenth. */
-  private void change(String collection, List<String> docIds) throws Exception {
+  /**
+   * Updates a third of the documents up to five times, including counters. Returns the mutations
+   * that delete a tenth.
+   */
+  private List<String> change(String collection, List<String> docIds) throws Exception {
     List<String> changes = new ArrayList<>();
+    List<String> deletions = new ArrayList<>();
     for (String docId : docIds) {
       for (int left = random.nextInt(3) == 0 ? 1 + random.nextInt(5) : 0; left > 0; left--) {
         var input = new StringBuilder("name:\"" + text(5) + "\"");
@@ -174,10 +179,11 @@ final class MigrationWorkload {
             "update_" + collection + "(docID:\"" + docId + "\",input:{" + input + "}){_docID}");
       }
       if (random.nextInt(10) == 0 && !docId.equals(docIds.get(0))) {
-        changes.add("delete_" + collection + "(docID:\"" + docId + "\"){_docID}");
+        deletions.add("delete_" + collection + "(docID:\"" + docId + "\"){_docID}");
       }
     }
     run(changes);
+    return deletions;
   }
 
   /**
