@@ -97,7 +97,7 @@ final class SchemaFileCommands {
         node.send("POST", "/schema/apply", Map.of(), sdl);
       }
       out.println("Applied.");
-      if (plan.path("steps").toString().contains("Add the type ") && hasReplicators(node)) {
+      if (!plan.path("added").isEmpty() && hasReplicators(node)) {
         out.println(
             "A replicator sends only the types that it was given. To send a new type, pull it on the peer, and run `p2p replicator set` again.");
       }

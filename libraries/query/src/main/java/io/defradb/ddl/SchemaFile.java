@@ -35,9 +35,11 @@ public final class SchemaFile {
    *
    * @param steps a sentence for each difference that can be applied
    * @param obstacles each difference of a type that cannot be applied, with the way to get there
+   * @param added the types of the text that the node lacks
    * @param undeclared the types of the node that the text lacks
    */
-  public record Differences(List<String> steps, List<String> obstacles, List<String> undeclared) {
+  public record Differences(
+      List<String> steps, List<String> obstacles, List<String> added, List<String> undeclared) {
     List<String> all() {
       return Stream.concat(steps.stream(), obstacles.stream()).toList();
     }
@@ -57,15 +59,27 @@ public final class SchemaFile {
    * @throws DefraException INVALID_SCHEMA with all obstacles, INVALID_INDEX, UNIQUE_VIOLATION
    */
   public Differences apply() {
-    Differences found = plan();
+    List<CollectionVersion> declared = declaredAlone();
+    Differences found = plan(declared);
     if (!found.steps().isEmpty()) {
-      catalog.atomically(() -> change(declared(type -> type)));
+      catalog.atomically(() -> change(declared));
     }
     return found;
   }
 
   /** Returns the differences without trying them. Throws INVALID_SCHEMA with all obstacles. */
   public Differences plan() {
+    return plan(declaredAlone());
+  }
+
+  private Differences plan(List<CollectionVersion> declared) {
+    Differences found = compare(declared);
+    requireNone(found.obstacles());
+    return found;
+  }
+
+  /** Returns the types of a text that must be a whole schema. */
+  private List<CollectionVersion> declaredAlone() {
     if (!types.extensions().isEmpty()) {
       throw new DefraException(
           ErrorCode.INVALID_SCHEMA,
@@ -73,9 +87,7 @@ public final class SchemaFile {
           "Name",
           types.extensions().get(0).name());
     }
-    Differences found = compare(declared(type -> type));
-    requireNone(found.obstacles());
-    return found;
+    return declared(type -> type);
   }
 
   /** Returns what still differs after {@link CollectionEditor#addOrExtend} of the text, by type. */
@@ -182,11 +194,13 @@ public final class SchemaFile {
   private Differences compare(List<CollectionVersion> declared) {
     List<String> steps = new ArrayList<>();
     List<String> obstacles = new ArrayList<>();
+    List<String> added = new ArrayList<>();
     var relations = new NamedRelations(catalog.active());
     for (CollectionVersion type : declared) {
       CollectionVersion stored = catalog.activeByName(type.name()).map(relations::of).orElse(null);
       if (stored == null) {
         steps.add("Add the type " + type.name() + ".");
+        added.add(type.name());
         continue;
       }
       var comparison = new TypeComparison(stored, type);
@@ -209,7 +223,7 @@ public final class SchemaFile {
                 + " differs: first set its VectorEmbeddings with `collection patch`");
       }
     }
-    return new Differences(steps, obstacles, undeclared());
+    return new Differences(steps, obstacles, added, undeclared());
   }
 
   private static List<String> indexes(CollectionVersion type) {

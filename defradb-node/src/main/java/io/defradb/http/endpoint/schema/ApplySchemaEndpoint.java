@@ -17,7 +17,8 @@ import io.defradb.json.JsonShape;
  * text, or only shows the steps.
  */
 record ApplySchemaEndpoint(Database database) implements Endpoint {
-  static final JsonShape PLAN = JsonShape.of("plan").texts("steps").texts("undeclared");
+  static final JsonShape PLAN =
+      JsonShape.of("plan").texts("steps").texts("added").texts("undeclared");
 
   @Override
   public Operation operation() {
@@ -49,6 +50,8 @@ record ApplySchemaEndpoint(Database database) implements Endpoint {
   static Response response(SchemaFile.Differences differences) {
     var json = new JsonWriter().beginObject().name("steps").beginArray();
     differences.steps().forEach(json::string);
+    json.endArray().name("added").beginArray();
+    differences.added().forEach(json::string);
     json.endArray().name("undeclared").beginArray();
     differences.undeclared().forEach(json::string);
     return Response.json(json.endArray().endObject());
