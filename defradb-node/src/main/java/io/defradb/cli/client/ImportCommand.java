@@ -340,14 +340,12 @@ final class ImportCommand {
     RowUpload upload = upload(target, updatesAll ? update : skip, rejects);
     RowUpload updates = upload(target, update, rejects);
     var skipped = new AtomicLong();
-    var unmatched = new AtomicLong();
     try {
       source.read(
           row -> {
             RepeatCheck.Action action = decide(row, maker, check, rejects);
             if (isFillingById && action instanceof RepeatCheck.Create) {
-              upload.countExisting();
-              unmatched.incrementAndGet();
+              upload.countMissing();
             } else if (action instanceof RepeatCheck.Skip) {
               upload.countExisting();
               skipped.incrementAndGet();
@@ -380,10 +378,11 @@ final class ImportCommand {
             .json("existing", Long.toString(upload.existing() + updates.existing()))
             .json("rejected", Long.toString(rejects.count()));
     check.reportLacking();
-    if (unmatched.get() > 0) {
+    long missing = upload.missing() + updates.missing();
+    if (missing > 0) {
       notes.print(
-          "Warning: rows that name no document by _docID or --match were skipped (%s)."
-              .formatted(unmatched.get()));
+          "Warning: rows that name no document by a key, _docID or --match were skipped (%s)."
+              .formatted(missing));
     }
     if (call.isOn("upsert") && !call.isOn("fill") && check.hasRun() && !call.isOn("dry-run")) {
       notes.print("Updated documents: " + (updates.stored() + upload.changed()));
@@ -397,10 +396,7 @@ final class ImportCommand {
                       ? "To add the same content again, give the file another name."
                       : "Only rows that get a @generated ID can be stored twice."));
     }
-    if (check.hasRun()
-        && target.key().isEmpty()
-        && !isFillingById
-        && upload.existing() > skipped.get()) {
+    if (check.hasRun() && target.key().isEmpty() && upload.existing() > skipped.get()) {
       notes.print(
           ("Warning: new rows were not added (%s), because they have the first values of a document"
                   + " that may have changed since. A @key, or a new value in a @generated field, keeps them apart.")

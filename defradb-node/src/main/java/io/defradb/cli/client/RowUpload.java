@@ -1,5 +1,6 @@
 package io.defradb.cli.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.defradb.cli.command.CommandException;
 import io.defradb.cli.load.RepeatCheck;
 import io.defradb.cli.rows.RejectFile;
@@ -36,6 +37,7 @@ final class RowUpload {
   private long changed;
   private long stored;
   private long existing;
+  private long missing;
 
   RowUpload(RepeatedRequest request, RejectFile rejects) {
     this.request = request;
@@ -62,6 +64,11 @@ final class RowUpload {
     existing++;
   }
 
+  /** Counts a row that is not sent, because it has no document to fill. */
+  void countMissing() {
+    missing++;
+  }
+
   /** Sends the rows that wait. */
   void flush() throws IOException, InterruptedException {
     int size = rows.size();
@@ -69,9 +76,12 @@ final class RowUpload {
       int count = Math.min(size, rows.size() - from);
       NodeAnswer answer = request.post(array(documents.subList(from, from + count)));
       if (answer.isSuccess()) {
-        long found = NodeCall.parse(answer.body()).path("Existing").asLong();
+        JsonNode counts = NodeCall.parse(answer.body());
+        long found = counts.path("Existing").asLong();
+        long notFound = counts.path("Missing").asLong();
         existing += found;
-        stored += count - found;
+        missing += notFound;
+        stored += count - found - notFound;
         changed += changes.get(from, from + count).cardinality();
         from += count;
         size = 2 * count;
@@ -132,5 +142,10 @@ final class RowUpload {
   /** Returns the number of rows whose documents the node had before. */
   long existing() {
     return existing;
+  }
+
+  /** Returns the number of rows that have found no document to fill. */
+  long missing() {
+    return missing;
   }
 }

@@ -87,7 +87,8 @@ class DatabaseFilesTest {
 
     assertThat(files.documents(name, "name phone"))
         .containsExactly("{'name':'a','phone':'new'}", "{'name':'b','phone':'2'}");
-    assertThat(FileCommands.counts(ran)).as(ran.err()).containsExactly(3, 1, 2, 0);
+    assertThat(FileCommands.counts(ran)).as(ran.err()).containsExactly(3, 1, 1, 0);
+    assertThat(ran.err()).contains("rows that name no document", "were skipped (1)");
   }
 
   /** The files are in the forms of mysql --batch, MySQL Workbench, and sqlite3 -header. */

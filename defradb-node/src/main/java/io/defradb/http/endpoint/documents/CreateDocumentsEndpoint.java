@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.documents;
 
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.json.JsonDocuments;
 import io.defradb.db.json.JsonFields;
@@ -74,7 +75,12 @@ record CreateDocumentsEndpoint() implements Endpoint {
             "Return the DocIDs in the order of the input. Generated clients send it by default, because the body is empty without the parameter",
             "{\"type\":\"boolean\",\"default\":true}")
         .answers(
-            JsonShape.of("created").texts("DocIDs").integer("Created").integer("Existing").schema())
+            JsonShape.of("created")
+                .texts("DocIDs")
+                .integer("Created")
+                .integer("Existing")
+                .integer("Missing")
+                .schema())
         .jsonBody(
             "{\"oneOf\":["
                 + SharedSchema.DOCUMENT.one()
@@ -158,70 +164,88 @@ record CreateDocumentsEndpoint() implements Endpoint {
     }
   }
 
+  /** What a request does with a document that exists. */
+  private enum Mode {
+    REJECT,
+    SKIP_EXISTING,
+    SKIP_EQUAL,
+    UPSERT,
+    FILL
+  }
+
+  private static Mode mode(HttpCall call) {
+    boolean isCompared = call.queryFlag(SKIP_EQUAL);
+    boolean isSkipping = isCompared || call.queryFlag(SKIP_EXISTING);
+    boolean isUpsert = call.queryFlag(UPSERT);
+    if (call.queryFlag(FILL)) {
+      if (isSkipping || isUpsert) {
+        throw new DefraException(
+            ErrorCode.INVALID_ARGUMENT, "fill excludes upsert, skipExisting and skipEqual");
+      }
+      return Mode.FILL;
+    }
+    if (isSkipping && isUpsert) {
+      String skip = isCompared ? SKIP_EQUAL : SKIP_EXISTING;
+      throw new DefraException(
+          ErrorCode.INVALID_ARGUMENT, "give either upsert or " + skip + ", not both");
+    }
+    if (isSkipping) {
+      return isCompared ? Mode.SKIP_EQUAL : Mode.SKIP_EXISTING;
+    }
+    return isUpsert ? Mode.UPSERT : Mode.REJECT;
+  }
+
   /** The documents that one request creates. */
   private static final class Creation {
     private final DocumentWriter writer;
+    private final JsonDocuments documents;
     private final CollectionVersion collection;
     private final EncryptionChoice encryption;
-    private final boolean isRepeatable;
-    private final @Nullable JsonDocuments upserted;
-    private final @Nullable JsonDocuments filled;
-    private final @Nullable JsonDocuments compared;
+    private final Mode mode;
     private final @Nullable List<String> docIds;
     private final boolean isSingle;
     private @Nullable DocId last;
     private long created;
     private long existing;
+    private long missing;
 
     Creation(HttpCall call, Transaction transaction, CollectionVersion collection) {
       this.writer = transaction.writer(call.principal());
+      this.documents = new JsonDocuments(transaction, call.principal(), collection);
       this.collection = collection;
       this.docIds = call.queryFlag(RETURN_IDS) ? new ArrayList<>() : null;
       this.isSingle = !DocumentJson.isArray(call.body());
       this.encryption = encryption(call);
-      this.isRepeatable = call.queryFlag(SKIP_EXISTING) || call.queryFlag(SKIP_EQUAL);
-      this.compared =
-          call.queryFlag(SKIP_EQUAL)
-              ? new JsonDocuments(transaction, call.principal(), collection)
-              : null;
-      this.upserted =
-          call.queryFlag(UPSERT)
-              ? new JsonDocuments(transaction, call.principal(), collection)
-              : null;
-      this.filled =
-          call.queryFlag(FILL)
-              ? new JsonDocuments(transaction, call.principal(), collection)
-              : null;
-      if (filled != null && (isRepeatable || upserted != null)) {
-        throw new DefraException(
-            ErrorCode.INVALID_ARGUMENT, "fill excludes upsert, skipExisting and skipEqual");
-      }
-      if (isRepeatable && upserted != null) {
-        String skip = compared == null ? SKIP_EXISTING : SKIP_EQUAL;
-        throw new DefraException(
-            ErrorCode.INVALID_ARGUMENT, "give either upsert or " + skip + ", not both");
-      }
+      this.mode = mode(call);
     }
 
     void check(Map<String, Value> document) {
-      if (upserted == null && filled == null) {
+      if (mode != Mode.UPSERT && mode != Mode.FILL) {
         JsonFields.requireNoDocId(document);
       }
     }
 
     void create(Map<String, Value> document) {
-      if (filled != null) {
-        last = filled.fill(document);
-        existing += last == null ? 1 : 0;
-      } else {
-        last =
-            upserted == null
-                ? createOrSkip(document)
-                : upserted.updateOrUpsert(document, encryption);
-      }
+      last =
+          switch (mode) {
+            case REJECT, SKIP_EXISTING, SKIP_EQUAL -> createOrSkip(document);
+            case UPSERT -> documents.updateOrUpsert(document, encryption);
+            case FILL -> fill(document);
+          };
       if (docIds != null) {
         docIds.add(last == null ? "" : last.text());
       }
+    }
+
+    /** Returns the DocID; {@code null} if the values name no document. */
+    private @Nullable DocId fill(Map<String, Value> document) {
+      StoredDocument stored = documents.named(document).orElse(null);
+      if (stored == null) {
+        missing++;
+        return null;
+      }
+      existing += documents.fill(stored, document) ? 0 : 1;
+      return stored.docId();
     }
 
     /** Returns the DocID; {@code null} if a skipped document is hidden from the caller. */
@@ -231,11 +255,11 @@ record CreateDocumentsEndpoint() implements Endpoint {
         created++;
         return docId;
       } catch (DefraException refused) {
-        if (!isRepeatable || refused.code() != ErrorCode.DOCUMENT_EXISTS) {
+        if (mode == Mode.REJECT || refused.code() != ErrorCode.DOCUMENT_EXISTS) {
           throw refused;
         }
-        if (compared != null) {
-          compared.requireStored(document, refused);
+        if (mode == Mode.SKIP_EQUAL) {
+          documents.requireStored(document, refused);
         }
         existing++;
         return refused.context().get("DocID") instanceof DocId docId ? docId : null;
@@ -244,7 +268,7 @@ record CreateDocumentsEndpoint() implements Endpoint {
 
     /** Clients of the Go node expect no body, so only a flag asks for one. */
     Response answer() {
-      boolean hasCounts = isRepeatable || filled != null;
+      boolean hasCounts = mode != Mode.REJECT && mode != Mode.UPSERT;
       if (!hasCounts && docIds == null) {
         return isSingle && last != null
             ? new Response.Created(collection.name() + "/" + last.text())
@@ -253,6 +277,9 @@ record CreateDocumentsEndpoint() implements Endpoint {
       var json = new JsonWriter().beginObject();
       if (hasCounts) {
         json.name("Created").number(created).name("Existing").number(existing);
+      }
+      if (mode == Mode.FILL) {
+        json.name("Missing").number(missing);
       }
       if (docIds != null) {
         json.name("DocIDs").beginArray();

@@ -183,21 +183,19 @@ public record JsonDocuments(
     return stored.docId();
   }
 
-  /**
-   * Gives these values to the empty fields of the document that their {@code _docID} or key names.
-   * Returns its DocID; {@code null} if it has no such field, or does not exist.
-   */
-  public @Nullable DocId fill(Map<String, Value> document) {
+  /** Returns the active document that the {@code _docID} or the key among these values names. */
+  public Optional<StoredDocument> named(Map<String, Value> document) {
+    StoredDocument stored =
+        document.get(JsonFields.DOC_ID) instanceof Value.Text docId
+            ? stored(DocIds.parse(docId.value()))
+            : byKey(document);
+    return Optional.ofNullable(stored).filter(it -> !it.isDeleted());
+  }
+
+  /** Gives these values to the empty fields of a document, and returns whether it has changed. */
+  public boolean fill(StoredDocument stored, Map<String, Value> document) {
     Map<String, Value> wanted = new LinkedHashMap<>(document);
-    StoredDocument stored;
-    if (wanted.remove(JsonFields.DOC_ID) instanceof Value.Text docId) {
-      stored = stored(DocIds.parse(docId.value()));
-    } else {
-      stored = byKey(wanted);
-    }
-    if (stored == null || stored.isDeleted()) {
-      return null;
-    }
+    wanted.remove(JsonFields.DOC_ID);
     for (String name : document.keySet()) {
       int at = collection.indexOf(name);
       if (at >= 0 && !collection.fields().get(at).isStored()) {
@@ -208,11 +206,10 @@ public record JsonDocuments(
       }
     }
     Map<String, Value> changes = differences(stored, wanted);
-    if (changes.isEmpty()) {
-      return null;
+    if (!changes.isEmpty()) {
+      transaction.writer(principal).update(collection, stored.docId(), changes);
     }
-    transaction.writer(principal).update(collection, stored.docId(), changes);
-    return stored.docId();
+    return !changes.isEmpty();
   }
 
   /** Returns the changes that give a document the wanted values. */
