@@ -1,13 +1,5 @@
-import {
-  type BulkWriteRow,
-  createRevision,
-  getChangedDocumentsSince,
-  now,
-  type RxCollection,
-  type RxJsonSchema,
-  type RxStorageDefaultCheckpoint,
-} from "rxdb";
-import type { Stored } from "./instance.js";
+import { type BulkWriteRow, createRevision, now, type RxCollection, type RxJsonSchema } from "rxdb";
+import { checkpointBefore, pagesOf, type Stored } from "./instance.js";
 import type { Layout } from "./layout.js";
 import type { Version } from "./merge.js";
 import { type Entry, hasEdits, remoteOf, type Write, withShownForms } from "./merge.js";
@@ -18,11 +10,7 @@ import { DOC_ID, fieldNamesOf, isEqual, isSameValue, pick, type Values } from ".
 /** Marks in `_meta` that the times are as their users wrote them, and not in the node's form. */
 const SPELLED = "defradbSpelled";
 
-const SCAN_PAGE = 1000;
 const WRITE_ATTEMPTS_MAX = 100;
-
-/** The time that a tab may take from stamping a write to storing it. */
-const WRITE_DELAY_MAX_MS = 60_000;
 
 /** A change of one document, which is repeated if the application writes at the same time. */
 export interface Change {
@@ -89,16 +77,8 @@ export class LocalCollection {
     if (Math.abs(start - (this.scannedAt ?? 0)) < intervalMs) {
       return;
     }
-    let checkpoint: RxStorageDefaultCheckpoint | undefined =
-      this.scannedAt === undefined
-        ? undefined
-        : { id: "", lwt: Math.min(start, this.scannedAt) - WRITE_DELAY_MAX_MS };
-    for (let count = SCAN_PAGE; count === SCAN_PAGE; ) {
-      const page = await getChangedDocumentsSince(
-        this.collection.storageInstance,
-        SCAN_PAGE,
-        checkpoint,
-      );
+    const after = this.scannedAt === undefined ? undefined : checkpointBefore(this.scannedAt);
+    for await (const page of pagesOf(this.collection.storageInstance, after)) {
       for (const document of page.documents) {
         this.noteWrite(document);
         const { rewrites, ...tracking } = trackingOf(document);
@@ -107,8 +87,6 @@ export class LocalCollection {
           this.migratedWrites.set(rewrites.write.uuid, rewrites.write);
         }
       }
-      checkpoint = page.checkpoint;
-      count = page.documents.length;
     }
     this.scannedAt = start;
   }

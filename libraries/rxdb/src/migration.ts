@@ -1,13 +1,12 @@
 import {
-  getChangedDocumentsSince,
   getSingleDocument,
   type RxCollection,
   type RxPlugin,
   rxStorageWriteErrorToRxError,
 } from "rxdb";
-import { getOldCollectionMeta, type RxMigrationState } from "rxdb/plugins/migration-schema";
+import type { RxMigrationState } from "rxdb/plugins/migration-schema";
 import { firstValueFrom, NEVER, skipWhile } from "rxjs";
-import type { Instance, Stored } from "./instance.js";
+import { type Instance, pagesOf, type Stored } from "./instance.js";
 import { Journal, type Problem } from "./journal.js";
 import { LocalCollection } from "./local.js";
 import { type Entry, hasEdits } from "./merge.js";
@@ -16,10 +15,6 @@ import type { PullState } from "./pull.js";
 import type { PushState } from "./push.js";
 import { DEFRADB, writeRows } from "./storage.js";
 import { changedFields, isEqual, pick } from "./values.js";
-
-const PAGE_DOCUMENTS = 200;
-
-const states = new WeakMap<RxCollection, RxMigrationState>();
 
 /**
  * Replaces the step of RxDB's migration that copies the documents of a replicated collection. That
@@ -31,14 +26,6 @@ export const MIGRATION_PLUGIN: RxPlugin = {
   hooks: { createRxCollection: { after: ({ collection }) => intercept(collection) } },
 };
 
-/** Throws while a collection has documents, and so possibly unsent edits, in an earlier version. */
-export async function requireMigrated(collection: RxCollection): Promise<void> {
-  const state = states.get(collection);
-  if (state && (await getOldCollectionMeta(state))) {
-    throw new Error(`${collection.name} cannot be replicated until its migration has finished`);
-  }
-}
-
 function intercept(collection: RxCollection): void {
   if (collection.schema.version === 0 || !(DEFRADB in collection.database.storage)) {
     return;
@@ -49,7 +36,6 @@ function intercept(collection: RxCollection): void {
   } catch {
     return; // the application has not added RxDB's migration plugin
   }
-  states.set(collection, state);
   const migrateStorage = state.migrateStorage.bind(state);
   state.migrateStorage = async (source, target, batchSize) => {
     if (target === collection.storageInstance.originalStorageInstance) {
@@ -108,7 +94,7 @@ function retryAfterFailure(state: RxMigrationState): void {
 }
 
 async function hasReplicatedDocument(source: Instance, migrator: Migrator): Promise<boolean> {
-  for await (const documents of pages(source, PAGE_DOCUMENTS)) {
+  for await (const { documents } of pagesOf(source)) {
     if (documents.some((it) => DEFRADB in it._meta || migrator.writeOf(it))) {
       return true;
     }
@@ -143,7 +129,7 @@ async function copy(
   }
   const local = new LocalCollection(name ?? collection.name, collection);
   const idOf = (document: Stored) => document[local.primaryKey] as string;
-  for await (const page of pages(source, batchSize)) {
+  for await (const { documents: page } of pagesOf(source, undefined, batchSize)) {
     const results = await Promise.all(page.map((it) => migrator.migrate(it)));
     const documents = results.filter((it) => it !== undefined);
     if (state.canceled) {
@@ -194,12 +180,4 @@ function conflictOf(local: LocalCollection, key: string, entry: Entry, kept: Sto
     theirs: kept._deleted ? null : pick(kept, local.fieldNames),
     message: "two versions of the application have changed the document in this browser",
   };
-}
-
-async function* pages(instance: Instance, size: number): AsyncGenerator<Stored[]> {
-  let page = await getChangedDocumentsSince(instance, size);
-  while (page.documents.length > 0) {
-    yield page.documents;
-    page = await getChangedDocumentsSince(instance, size, page.checkpoint);
-  }
 }

@@ -235,8 +235,7 @@ export class Replication {
       }
     });
     const report = () => ({ status, needsLogin: leader.needsLogin });
-    const sync = () => new Promise<string | undefined>((done) => leader.request(done));
-    await this.tabs.serve({ report, sync }, () => {
+    await this.tabs.serve({ report, sync: () => leader.rounds.request() }, () => {
       this.tabs.report();
       return leader.run(term);
     });

@@ -1,9 +1,10 @@
 import type { RxCollection } from "rxdb";
+import { pagesOf } from "../instance.js";
 import { isEqual } from "../values.js";
 
 import type { Signer } from "./identity.js";
 import { PEER } from "./mark.js";
-import { Mirror, pagesOf } from "./mirror.js";
+import { Mirror } from "./mirror.js";
 import { Recorder } from "./recorder.js";
 import { Relations } from "./relations.js";
 import { noteKey, type Replica } from "./replica.js";
@@ -94,7 +95,7 @@ export class Catalog {
   async countUncommitted(): Promise<number> {
     let count = 0;
     for (const { collection } of this.isWritable ? [] : this.members) {
-      for await (const page of pagesOf(collection.storageInstance, { id: "", lwt: 0 })) {
+      for await (const page of pagesOf(collection.storageInstance)) {
         count += page.documents.filter((it) => !it._deleted && !(PEER in it._meta)).length;
       }
     }

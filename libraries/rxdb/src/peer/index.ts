@@ -1,4 +1,5 @@
 import { getAllCollectionDocuments, type RxCollection, type RxDatabase } from "rxdb";
+import { isMigrated } from "../instance.js";
 import { startRun } from "../lifetime.js";
 import { OtherUserError } from "../login.js";
 import { pause } from "../pause.js";
@@ -52,7 +53,7 @@ export async function startDefraDBPeer(options: PeerOptions): Promise<Peer> {
   }
   const database: RxDatabase = options.database;
   const members = await membersOf(database);
-  await requireMigrated(database, members);
+  await requireMigrated(members);
   if (await RemovalWatch.of(database).check()) {
     throw new Error(REMOVED);
   }
@@ -80,20 +81,15 @@ async function requireOwner(store: Store, did: string): Promise<void> {
 }
 
 /** After a rollback of the application, RxDB returns a collection before its migration has ended. */
-async function requireMigrated(database: RxDatabase, members: Member[]): Promise<void> {
+async function requireMigrated(members: Member[]): Promise<void> {
   const timeout = AbortSignal.timeout(MIGRATION_MS);
-  while (true) {
-    const known = await getAllCollectionDocuments(database.internalStore);
-    const old = members.find(({ collection: { name, schema } }) =>
-      known.some(({ data }) => data.name === name && data.version < schema.version),
-    );
-    if (old === undefined) {
-      return;
+  for (const { collection } of members) {
+    while (!(await isMigrated(collection))) {
+      if (timeout.aborted) {
+        throw new Error(`${collection.name}: finish the migration before the peer is started`);
+      }
+      await pause(100, timeout);
     }
-    if (timeout.aborted) {
-      throw new Error(`${old.collection.name}: finish the migration before the peer is started`);
-    }
-    await pause(100, timeout);
   }
 }
 

@@ -63,7 +63,7 @@ export class Leader {
   async sync(): Promise<string | undefined> {
     const links = [...this.links.values()].filter(({ isNode }) => isNode);
     const rounds = links.map(async (link) => {
-      const error = await link.request();
+      const error = await link.rounds.request();
       return error === undefined ? undefined : Promise.reject(error);
     });
     return Promise.any(rounds).catch((failures: AggregateError) => failures.errors.join("; "));

@@ -1,5 +1,5 @@
 import type { Connection } from "@libp2p/interface";
-import { pause } from "../pause.js";
+import { type Round, Rounds } from "../rounds.js";
 import { Audit } from "./audit.js";
 import { compareBytes, Reader, textOf, utf8 } from "./bytes.js";
 import type { Catalog } from "./catalog.js";
@@ -23,8 +23,6 @@ import { Sender } from "./sender.js";
 import { exchange, readToEnd } from "./stream.js";
 
 const POLL_MS = 25_000;
-const BACKOFF_MIN_MS = 500;
-const NODE_BACKOFF_MAX_MS = 15_000;
 
 /** A browser that returns dials by itself. */
 const BROWSER_BACKOFF_MAX_MS = 60_000;
@@ -38,16 +36,17 @@ export interface Route {
 }
 
 /** Syncs with one peer: pulls its changes, and offers a node what it lacks. */
-export class Link {
+export class Link implements Round {
   status: LinkStatus;
+  readonly rounds: Rounds;
 
   private readonly receiver: Receiver;
   private readonly sender: Sender | undefined;
   private readonly audit: Audit | undefined;
   private readonly stopped = new AbortController();
-  private interrupt = new AbortController();
-  private requests: ((error?: string) => void)[] = [];
-  private failures = 0;
+
+  /** The connection of the present round, once it is open. */
+  private connection: Connection | undefined;
 
   /** The connection on which the types were read, and the skipped documents were tried again. */
   private prepared: Connection | undefined;
@@ -61,57 +60,38 @@ export class Link {
     private readonly onStatus: () => void,
   ) {
     this.status = { id, isNode, state: "connecting" };
+    this.rounds = isNode ? new Rounds() : new Rounds(BROWSER_BACKOFF_MAX_MS);
     this.receiver = new Receiver(replica, catalog, id, isNode);
     this.sender = isNode ? new Sender(replica, this.receiver, id) : undefined;
     this.audit = isNode ? new Audit(replica, id) : undefined;
   }
 
-  /** Starts a round at once. Resolves with its error, or with undefined. */
-  request(): Promise<string | undefined> {
-    return new Promise((resolve) => {
-      this.requests.push(resolve);
-      this.interrupt.abort();
-    });
-  }
-
   /** Starts a node's next round for new commits or browsers, unless it waits after a failure. */
   wake(): void {
-    if (this.isNode && this.failures === 0) {
-      this.interrupt.abort();
+    if (this.isNode) {
+      this.rounds.wake();
     }
   }
 
   /** Ends the wait after a failure, because the peer may be reachable now. */
   noteRoute(): void {
     if (this.status.state !== "live" && this.status.state !== "failed") {
-      this.interrupt.abort();
+      this.rounds.retry();
     }
   }
 
   stop(): void {
     this.stopped.abort();
-    this.interrupt.abort();
   }
 
-  async run(): Promise<void> {
-    while (!this.stopped.signal.aborted) {
-      const requests = this.requests.splice(0);
-      this.interrupt = new AbortController();
-      let connection: Connection | undefined;
-      try {
-        connection = await this.route.connect(this.stopped.signal);
-        await this.round(connection, requests.length > 0);
-        for (const done of requests.splice(0)) {
-          done(this.sender?.fault);
-        }
-        await this.follow(connection);
-      } catch (cause) {
-        await this.backOff(cause, connection, requests);
-      }
-    }
+  run(): Promise<void> {
+    return this.rounds.run(this, this.stopped.signal);
   }
 
-  private async round(connection: Connection, isRequested: boolean): Promise<void> {
+  async exchange(isRequested: boolean): Promise<string | undefined> {
+    this.connection = undefined;
+    const connection = await this.route.connect(this.stopped.signal);
+    this.connection = connection;
     const isNew = this.prepared !== connection;
     this.prepared = undefined;
     const error = await this.route.prepare(connection);
@@ -142,16 +122,14 @@ export class Link {
       await send();
     }
     this.prepared = connection;
-    this.failures = 0;
     this.publish("live", error ?? this.sender?.fault);
+    return this.sender?.fault;
   }
 
-  /** Waits for the peer's next changes, or for an interrupt. */
-  private async follow(connection: Connection): Promise<void> {
-    const { signal } = this.interrupt;
+  async follow(signal: AbortSignal): Promise<void> {
     const waitMs = Math.min(POLL_MS, this.sender?.dueInMs() ?? POLL_MS);
     try {
-      await this.pull(connection, waitMs, signal);
+      await this.pull(this.connection as Connection, waitMs, signal);
     } catch (error) {
       if (!signal.aborted) {
         throw error;
@@ -159,21 +137,13 @@ export class Link {
     }
   }
 
-  private async backOff(
-    cause: unknown,
-    connection: Connection | undefined,
-    requests: typeof this.requests,
-  ) {
+  fail(cause: unknown): string {
+    const { connection } = this;
     const isOffline = connection?.status !== "open" && !(cause instanceof UnsupportedError);
     const error = isOffline && connection ? "the connection was lost" : messageOf(cause);
     this.prepared = undefined;
     this.publish(isOffline ? "offline" : "failed", error);
-    for (const done of requests) {
-      done(error);
-    }
-    const maxMs = this.isNode ? NODE_BACKOFF_MAX_MS : BROWSER_BACKOFF_MAX_MS;
-    const backoffMs = Math.min(maxMs, BACKOFF_MIN_MS * 2 ** this.failures++);
-    await pause(backoffMs * (0.5 + Math.random() / 2), this.interrupt.signal);
+    return error;
   }
 
   private publish(state: LinkStatus["state"], error: string | undefined): void {

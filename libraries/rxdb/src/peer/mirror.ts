@@ -6,7 +6,7 @@ import {
   type RxCollection,
   type RxStorageDefaultCheckpoint,
 } from "rxdb";
-import type { Instance, Stored } from "../instance.js";
+import { checkpointBefore, type Instance, pagesOf, type Stored } from "../instance.js";
 import { breathe } from "../pause.js";
 import { changedFields, DOC_ID, isSameDocument, pick, type Values } from "../values.js";
 import { messageOf } from "./errors.js";
@@ -20,9 +20,6 @@ import { View } from "./view.js";
 
 const PAGE = 500;
 const ATTEMPTS_MAX = 100;
-
-/** The time that a tab may take from stamping a write to storing it. */
-const WRITE_DELAY_MAX_MS = 60_000;
 
 /** How far an RxDB collection shows the store. */
 interface Progress {
@@ -51,15 +48,6 @@ export interface Slot {
   standIns?: Values;
   /** Why an active document of the key is not shown. */
   fault?: string;
-}
-
-/** Returns the documents that RxDB has written after a checkpoint. */
-export async function* pagesOf(instance: Instance, after: RxStorageDefaultCheckpoint) {
-  let page = await getChangedDocumentsSince(instance, PAGE, after);
-  while (page.documents.length > 0) {
-    yield page;
-    page = await getChangedDocumentsSince(instance, PAGE, page.checkpoint);
-  }
 }
 
 /** Keeps an RxDB collection equal to the documents of the store, which has all acknowledged writes. */
@@ -103,7 +91,7 @@ export class Mirror {
     }
     const seq = last?.fingerprint === this.view.fingerprint ? last.seq : 0;
     const lwt = last?.lwt ?? 0;
-    this.checkpoint = { id: "", lwt: Math.max(0, Math.min(lwt, Date.now()) - WRITE_DELAY_MAX_MS) };
+    this.checkpoint = checkpointBefore(lwt);
     const isMigrated = last && (last.isMigrated || last.fingerprint !== this.view.fingerprint);
     await this.advance({ seq, lwt, isMigrated, hasEvicted: last?.hasEvicted ?? !isEmpty });
     if (isMigrated) {

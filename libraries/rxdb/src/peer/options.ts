@@ -1,6 +1,7 @@
 import type { RxCollection, RxDatabase } from "rxdb";
 import type { Observable } from "rxjs";
 import type { Problem } from "../journal.js";
+import type { State } from "../rounds.js";
 
 /** The key of a user, as `defradb identity new` prints it. */
 export interface Identity {
@@ -24,8 +25,7 @@ export interface PeerOptions {
   persist?: boolean;
 }
 
-/** `offline`: the peer cannot be reached. `failed`: it can, but the sync fails. Both are retried. */
-export type PeerState = "connecting" | "live" | "offline" | "failed";
+export type PeerState = State;
 
 /** The state of the sync with one node or browser. */
 export interface LinkStatus {
