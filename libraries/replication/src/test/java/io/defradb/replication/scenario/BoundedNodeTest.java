@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.replication.LogBatch;
@@ -283,11 +282,8 @@ class BoundedNodeTest extends RetentionNodes {
   @Test
   void givenALargeCollectionWithALimit_whenTheNodeStartsAgain_thenItKnowsTheSizeWithoutAScan() {
     hub.kill();
-    edge.retention()
-        .set(
-            READING,
-            new RetentionPolicy(
-                null, "", 40_000_000, 0, null, List.of(hub.id().toString()), 0, "", Set.of()));
+    // With a keeper, the first step would also read a batch of documents to ask for their promise.
+    edge.retention().set(READING, afterKafka(null, 40_000_000, 0));
     var random = new Random(1);
     IntConsumer write =
         i -> {
