@@ -53,6 +53,9 @@ public final class LoopDisk implements AutoCloseable {
 
   public void restorePower() throws IOException, InterruptedException {
     close();
+    // Another mount namespace keeps its copy of the old mount until the folder is deleted.
+    Files.delete(mount);
+    Files.createDirectory(mount);
     mount();
   }
 
