@@ -94,7 +94,7 @@ class KadSimulationTest {
     hosts.network().schedule().runFor(Duration.ofMillis(200));
     List<PeerAddresses> found = hosts.await(newcomer.kademlia.providers(cid, 5));
     assertThat(found).containsExactly(MemoryHosts.addresses(provider.host));
-    Cid other = Cid.of(Cid.DAG_CBOR, new byte[] {(byte) -seed});
+    Cid other = Cid.of(Cid.DAG_CBOR, new byte[] {(byte) ~seed});
     assertThat(hosts.await(newcomer.kademlia.providers(other, 5))).isEmpty();
   }
 
