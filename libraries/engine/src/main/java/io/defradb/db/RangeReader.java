@@ -39,6 +39,15 @@ public interface RangeReader {
     return null;
   }
 
+  /**
+   * Returns up to {@code max} distinct values of the first field without a required value, in their
+   * order. They are like those of {@link #prefixes}, and end before a value that the index does not
+   * have exactly.
+   */
+  default List<Value> firstValues(long max, boolean isDescending) {
+    return List.of();
+  }
+
   /** Returns the documents sorted by DocID, or {@code null} if the range has another order. */
   @Nullable DocumentCursor byDocId();
 

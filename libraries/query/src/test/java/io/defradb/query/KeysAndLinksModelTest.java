@@ -218,10 +218,13 @@ class KeysAndLinksModelTest {
                             "",
                             "order: {" + key + ": DESC}",
                             "order: {n: ASC}",
-                            "order: {%s: %s} limit: 2".formatted(key, any("ASC", "DESC"))),
+                            "order: {%s: %s} limit: 2".formatted(key, any("ASC", "DESC")),
+                            "order: {%s: %s} limit: 1 offset: %s"
+                                .formatted(key, any("ASC", "DESC"), any(0, 2))),
                         any(
                             "",
                             "_min(_group: {field: at})",
+                            "_count(_group: {}) _sum(_group: {field: " + any("n", "x") + "})",
                             "_group(order: {at: DESC} limit: 1) {_docID}",
                             "_group(" + arguments() + ") {_docID}"));
             default -> "Reading(" + arguments() + ") {_docID}";
@@ -250,6 +253,10 @@ class KeysAndLinksModelTest {
     if (depth > 0 && random.nextInt(3) > 0) {
       return "{%s: [%s %s]}"
           .formatted(any("_and", "_and", "_or"), filter(depth - 1), filter(depth - 1));
+    }
+    if (random.nextInt(12) == 0) {
+      return "{meter: {_like: %s}}"
+          .formatted(value("meter").replaceFirst(any("\"$", ".\"$"), "%\""));
     }
     String condition =
         random.nextInt(5) == 0

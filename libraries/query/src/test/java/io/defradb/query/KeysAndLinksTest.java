@@ -11,6 +11,7 @@ import io.defradb.document.Value;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -130,6 +131,12 @@ class KeysAndLinksTest {
           74  | Reading(groupBy: [meter], order: {meter: ASC}, filter: {at: {_lt: 50}}) {_max(_group: {field: at})}
           74  | Reading(groupBy: [meter], order: {meter: DESC}) {meter}
           67  | Reading(groupBy: [meter], order: {meter: DESC}, offset: 1, limit: 2) {meter _group(order: {at: DESC}, limit: 1) {n}}
+          400 | Reading(groupBy: [meter], order: {meter: DESC}, limit: 1) {meter _sum(_group: {field: value})}
+          400 | Reading(groupBy: [meter, at], order: [{meter: ASC}, {at: DESC}], limit: 1) {meter at _count(_group: {})}
+          70  | Lot(groupBy: [no], order: {no: ASC}, offset: 2, limit: 3) {no _count(_group: {})}
+          100 | Lot(groupBy: [no], order: {no: ASC}, filter: {no: {_nin: [1]}}, limit: 2) {no _count(_group: {})}
+          400 | Reading(filter: {meter: {_like: "m3%"}}) {n}
+          3   | Reading(filter: {meter: {_like: "m7%"}}, order: [{meter: ASC}, {at: ASC}], limit: 3) {n}
           70  | Reading(groupBy: [site], order: {site: {name: DESC}}) {site {name} _group(order: {n: DESC}, limit: 1) {n}}
           74  | Reading(groupBy: [meter], order: {_alias: {first: ASC}}, filter: {at: {_ge: 0}}) {meter first: _min(_group: {field: n, order: {at: ASC}, limit: 1})}
           """)
@@ -215,6 +222,33 @@ class KeysAndLinksTest {
       add(node, 300, 900);
       assertThat(node.query("query @explain(type: analyze) " + LATEST)).doesNotContain("scan");
       assertThat(node.query(LATEST)).contains("893");
+    }
+  }
+
+  @Test
+  void givenAnIndexOnTheGroupedField_thenCountsScan_andExtremesReadOneDocument() {
+    try (var node = new OrderedNode(OrderLimits.DEFAULT)) {
+      node.addSchema(
+          "type Birth @index(includes: [{field: \"year\"}, {field: \"n\"}]) { year: Int  n: Int }");
+      node.write(
+          transaction ->
+              IntStream.range(0, 900)
+                  .forEach(
+                      n ->
+                          create(
+                              transaction,
+                              "Birth",
+                              Map.of("year", new Value.Int(n % 3), "n", new Value.Int(n)))));
+      node.updateOrders();
+      String totals =
+          "{Birth(groupBy: [year], order: {year: ASC}) {year _count(_group: {}) _sum(_group: {field: n})}}";
+
+      node.check(totals);
+      assertThat(node.query("query @explain(type: analyze) " + totals))
+          .contains("scan")
+          .doesNotContain("indexOrder");
+      assertThat(node.check("{_max(Birth: {field: year}) _min(Birth: {field: year})}"))
+          .isEqualTo(2);
     }
   }
 

@@ -110,6 +110,27 @@ final class IndexRangeReader implements RangeReader {
   }
 
   @Override
+  public List<Value> firstValues(long max, boolean isDescending) {
+    int field = range.equal().size();
+    List<Value> values = new ArrayList<>();
+    byte[] entry = new MergedEntries(lists, from, to, isDescending).next();
+    while (entry != null && values.size() < max) {
+      Value value = Entries.value(definition.kind(field), entry, definition.length(entry, field));
+      if (value == null) {
+        break;
+      }
+      values.add(value);
+      byte[] prefix = Arrays.copyOf(entry, definition.length(entry, field + 1));
+      entry =
+          (isDescending
+                  ? new MergedEntries(lists, from, prefix, true)
+                  : ascending(Entries.after(prefix)))
+              .next();
+    }
+    return values;
+  }
+
+  @Override
   public @Nullable DocumentCursor byDocId() {
     if (!isSortedByDocId()) {
       return null;

@@ -8,14 +8,14 @@ import java.util.List;
  * {@code [%%]} a percent sign. All other characters are literal, also {@code _} and the backslash,
  * which are common in identifiers and paths.
  */
-final class LikePattern {
+public final class LikePattern {
   private static final char WILDCARD = '%';
   private static final String PERCENT_SIGN = "[%%]";
 
   /** The literal texts before, between and after the wildcards. */
   private final List<String> parts = new ArrayList<>();
 
-  LikePattern(String pattern) {
+  public LikePattern(String pattern) {
     var part = new StringBuilder();
     int position = 0;
     while (position < pattern.length()) {
@@ -30,6 +30,11 @@ final class LikePattern {
       }
     }
     parts.add(part.toString());
+  }
+
+  /** Returns the text with which all matches begin. */
+  public String prefix() {
+    return parts.get(0);
   }
 
   /** Tests a text without backtracking: the first occurrence of a part leaves most for the rest. */

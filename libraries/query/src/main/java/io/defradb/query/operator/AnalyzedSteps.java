@@ -52,6 +52,7 @@ final class AnalyzedSteps {
               .planning();
       case SEMI_JOIN -> new AnalyzedStep("semiJoin").on(estimated.get(0)).planning();
       case GROUP_HEADS -> new AnalyzedStep("indexGroups").on(estimated.get(0)).planning();
+      case GROUP_PAGE -> new AnalyzedStep("groupPage").on(estimated.get(0)).planning();
       case AS_OF -> new AnalyzedStep("asOf").on(((PlanNode.AsOf) node).collection());
       case VIEW -> new AnalyzedStep("view").on(((PlanNode.View) node).view());
       case KEPT_VIEW ->
@@ -92,6 +93,9 @@ final class AnalyzedSteps {
     if (node instanceof PlanNode.OrderedRange ordered) {
       return Stream.concat(
           ordered.parts().stream().map(PlanNode.OrderedPart::range), ordered.alternatives().all());
+    }
+    if (node instanceof PlanNode.GroupPage page) {
+      return Stream.of(page.range());
     }
     if (node instanceof PlanNode.GroupHeads heads) {
       return heads.ranges().stream();

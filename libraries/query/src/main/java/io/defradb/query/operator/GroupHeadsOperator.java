@@ -3,21 +3,18 @@ package io.defradb.query.operator;
 import io.defradb.db.RangeReader;
 import io.defradb.db.ValueRange;
 import io.defradb.document.Value;
-import io.defradb.query.filter.ValueOrder;
 import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
 import io.defradb.query.plan.RowCondition;
 import io.defradb.query.plan.RowRange;
 import io.defradb.query.plan.RowSelection;
 import io.defradb.query.rule.PlanRules;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +58,7 @@ final class GroupHeadsOperator implements Operator {
   public @Nullable Row next() {
     if (groups == null) {
       List<List<Value>> prefixes = prefixes();
-      if (prefixes != null && addGroups(prefixes) && sortGroups()) {
+      if (prefixes != null && prefixes.stream().allMatch(this::addGroup) && sortGroups()) {
         executionContext.noteRange(order);
         groups = new RowsOperator(table.rows(), executionContext.transaction());
       } else {
@@ -91,26 +88,6 @@ final class GroupHeadsOperator implements Operator {
       prefixes.addAll(inRange);
     }
     return List.copyOf(prefixes);
-  }
-
-  /** Adds the groups, or only the first groups of a sort by a key. Returns whether to go on. */
-  private boolean addGroups(List<List<Value>> prefixes) {
-    PlanNode.SortKey first =
-        plan.groupsWanted() > 0 && plan.fallback().isSortedAfter() ? plan.sortKeys().get(0) : null;
-    if (first == null
-        || !(first.expression() instanceof Expression.Field key)
-        || !plan.fallback().keys().contains(key)) {
-      return prefixes.stream().allMatch(this::addGroup);
-    }
-    int position = order.fields().indexOf(key.index());
-    ValueOrder ascending = ValueOrder.of(key.valueKind());
-    Map<Value, List<List<Value>>> byKey =
-        new TreeMap<>(first.isDescending() ? ascending.reversed() : ascending);
-    prefixes.forEach(
-        it -> byKey.computeIfAbsent(it.get(position), any -> new ArrayList<>()).add(it));
-    return byKey.values().stream()
-        .takeWhile(any -> table.groups().size() < plan.groupsWanted())
-        .allMatch(equal -> equal.stream().allMatch(this::addGroup));
   }
 
   /** Adds the group of a prefix if it has a member. Returns whether to go on. */

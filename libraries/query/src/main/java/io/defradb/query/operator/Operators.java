@@ -72,6 +72,7 @@ final class Operators {
         yield chosen(executionContext.semiJoins().choose(join), join.fallback(), above);
       }
       case GROUP_HEADS -> new GroupHeadsOperator((PlanNode.GroupHeads) node, executionContext);
+      case GROUP_PAGE -> new GroupPageOperator((PlanNode.GroupPage) node, executionContext);
       case GROUP_MEMBERS ->
           above instanceof AllMembers members ? members.open() : rows(Collections.emptyIterator());
       case DEALT -> rows(above.assigned(((PlanNode.GroupSelectionRows) node).slot()).iterator());

@@ -34,6 +34,7 @@ public sealed interface PlanNode {
     RELATED_RANGE,
     SEMI_JOIN,
     GROUP_HEADS,
+    GROUP_PAGE,
     GROUP_MEMBERS,
     DEALT,
     COMMIT_SCAN,
@@ -171,7 +172,6 @@ public sealed interface PlanNode {
    * @param uses those of the group, each over {@code source} and with a limit
    * @param fallback returns the same groups from all members
    * @param sortKeys those of the sort that follows, if any
-   * @param groupsWanted the number of first groups of that sort that are needed; 0: all
    */
   record GroupHeads(
       List<ValueRange> ranges,
@@ -179,16 +179,36 @@ public sealed interface PlanNode {
       RowSelection source,
       List<MemberUse> uses,
       Group fallback,
-      List<SortKey> sortKeys,
-      long groupsWanted)
+      List<SortKey> sortKeys)
       implements PlanNode {
-    public GroupHeads sortedBy(List<SortKey> keys, long wanted) {
-      return new GroupHeads(ranges, fields, source, uses, fallback, keys, wanted);
+    public GroupHeads sortedBy(List<SortKey> keys) {
+      return new GroupHeads(ranges, fields, source, uses, fallback, keys);
     }
 
     @Override
     public Kind kind() {
       return Kind.GROUP_HEADS;
+    }
+  }
+
+  /**
+   * A page of groups that are sorted by their keys.
+   *
+   * @param range contains all members; its first field without a required value is the first key of
+   *     the sort
+   * @param planner plans the page for the members that have one of some values in that field
+   * @param fallback returns the same page from all members
+   */
+  record GroupPage(
+      ValueRange range,
+      boolean isDescending,
+      RowRange page,
+      Function<List<Value>, PlanNode> planner,
+      PlanNode fallback)
+      implements PlanNode {
+    @Override
+    public Kind kind() {
+      return Kind.GROUP_PAGE;
     }
   }
 

@@ -1,7 +1,9 @@
 package io.defradb.query.plan;
 
+import io.defradb.db.ValueRange;
 import io.defradb.query.aggregate.AggregateFunctions;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -74,6 +76,18 @@ public record RowSelection(
             value -> AggregateFunctions.isInput(field.valueKind(), value),
             AggregatePlanner.IS_SET);
     List<PlanNode.SortKey> order = new ArrayList<>(List.of(new PlanNode.SortKey(field, isMax)));
+    if (field.isExactField() && input instanceof PlanNode.Scan scan) {
+      // Any of the equal values will do, so the rest of an index can tell their documents apart.
+      ValueRange.ordersOf(scan.collection()).stream()
+          .filter(it -> it.contains(field.index()))
+          .map(it -> it.subList(it.indexOf(field.index()) + 1, it.size()))
+          .min(Comparator.comparingInt(List::size))
+          .orElse(List.of())
+          .forEach(
+              it ->
+                  order.add(
+                      new PlanNode.SortKey(Expression.Field.of(scan.collection(), it), isMax)));
+    }
     for (PlanNode.SortKey key : withoutTies().keys) {
       order.add(new PlanNode.SortKey(key.expression(), key.isDescending() == isMax));
     }

@@ -3,7 +3,9 @@ package io.defradb.query.rule;
 import io.defradb.db.ValueRange;
 import io.defradb.db.ValueRange.Bound;
 import io.defradb.db.ValueRange.Bounds;
+import io.defradb.document.FieldKind;
 import io.defradb.document.Value;
+import io.defradb.query.filter.LikePattern;
 import io.defradb.query.filter.ValueOrder;
 import io.defradb.query.plan.Expression;
 import io.defradb.query.plan.PlanNode;
@@ -86,8 +88,27 @@ final class FilterRanges {
             narrow(low, 1, field, ABOVE_NULL);
           }
         }
+        case "_like" -> {
+          if (field.valueKind() == FieldKind.STRING && operand instanceof Value.Text pattern) {
+            requirePrefix(field, new LikePattern(pattern.value()).prefix());
+          }
+        }
         default -> {}
       }
+    }
+  }
+
+  private void requirePrefix(Expression.Field field, String prefix) {
+    if (prefix.isEmpty()) {
+      return;
+    }
+    add(field, new Condition.Compare("_ge", new Value.Text(prefix)));
+    int last = prefix.codePointBefore(prefix.length());
+    if (last < Character.MAX_CODE_POINT) {
+      String start = prefix.substring(0, prefix.length() - Character.charCount(last));
+      add(
+          field,
+          new Condition.Compare("_lt", new Value.Text(start + Character.toString(last + 1))));
     }
   }
 

@@ -43,7 +43,7 @@ final class GroupHeadsRule {
           && further.size() < fewest
           && (further.isEmpty() || length < fields.size())
           && further.stream().allMatch(Expression::isExactField)) {
-        best = new PlanNode.GroupHeads(ranges, length, source, uses, group, List.of(), 0);
+        best = new PlanNode.GroupHeads(ranges, length, source, uses, group, List.of());
         fewest = further.size();
       }
     }

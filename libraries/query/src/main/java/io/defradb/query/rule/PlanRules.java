@@ -25,7 +25,7 @@ public final class PlanRules {
     PlanNode rewritten = rewrite(node, DOC_IDS);
     return selection.input() instanceof PlanNode.Related related
         ? RelatedRangeRule.apply(related.relation(), selection, rewritten)
-        : SemiJoinRule.apply(selection, rewritten);
+        : SemiJoinRule.apply(selection, GroupPageRule.apply(selection, rewritten));
   }
 
   private static PlanNode rewrite(PlanNode node, PlanRule first) {
@@ -37,8 +37,8 @@ public final class PlanRules {
   }
 
   /**
-   * Rewrites one side of a join. The caller has not named its DocIDs, so none is reported as denied
-   * or missed.
+   * Rewrites one side of a join, or the groups of a page. The caller has not named its DocIDs, so
+   * none is reported as denied or missed.
    */
   static PlanNode rewriteJoined(RowSelection selection) {
     return rewrite(selection.plan(), node -> node);
@@ -54,7 +54,8 @@ public final class PlanRules {
     if (node instanceof PlanNode.Limit limit) {
       return new PlanNode.Limit(rewrite(limit.source(), first), limit.offset(), limit.limit());
     }
-    if (node instanceof PlanNode.Group group) {
+    if (node instanceof PlanNode.Group planned) {
+      PlanNode.Group group = MemberOrderRule.apply(planned);
       RowSelection members = RowSelection.of(group.source());
       PlanNode.Group ofAll = group.over(rewrite(group.source()));
       return members.input() instanceof PlanNode.Related related

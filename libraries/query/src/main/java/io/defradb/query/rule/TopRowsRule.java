@@ -41,7 +41,7 @@ final class TopRowsRule implements PlanRule {
   private static PlanNode.Sort top(long wanted, PlanNode.Sort sort) {
     PlanNode source = sort.source();
     if (source instanceof PlanNode.GroupHeads heads) {
-      source = heads.sortedBy(sort.keys(), wanted);
+      source = heads.sortedBy(sort.keys());
     } else if (source instanceof PlanNode.Group group && arriveInOrder(group, sort)) {
       source = group.endingAt(Math.min(wanted, Integer.MAX_VALUE) + FURTHER_GROUPS);
     }
