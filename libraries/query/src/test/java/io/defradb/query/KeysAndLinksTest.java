@@ -229,7 +229,7 @@ class KeysAndLinksTest {
   void givenAnIndexOnTheGroupedField_thenCountsScan_andExtremesReadOneDocument() {
     try (var node = new OrderedNode(OrderLimits.DEFAULT)) {
       node.addSchema(
-          "type Birth @index(includes: [{field: \"year\"}, {field: \"n\"}]) { year: Int  n: Int }");
+          "type Birth @key(fields: [\"n\", \"year\"]) @index(includes: [{field: \"year\"}, {field: \"n\"}]) { year: Int  n: Int }");
       node.write(
           transaction ->
               IntStream.range(0, 900)

@@ -2,6 +2,7 @@ package io.defradb.query.plan;
 
 import io.defradb.db.ValueRange;
 import io.defradb.query.aggregate.AggregateFunctions;
+import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -78,20 +79,25 @@ public record RowSelection(
     List<PlanNode.SortKey> order = new ArrayList<>(List.of(new PlanNode.SortKey(field, isMax)));
     if (field.isExactField() && input instanceof PlanNode.Scan scan) {
       // Any of the equal values will do, so the rest of an index can tell their documents apart.
-      ValueRange.ordersOf(scan.collection()).stream()
-          .filter(it -> it.contains(field.index()))
-          .map(it -> it.subList(it.indexOf(field.index()) + 1, it.size()))
-          .min(Comparator.comparingInt(List::size))
-          .orElse(List.of())
-          .forEach(
-              it ->
-                  order.add(
-                      new PlanNode.SortKey(Expression.Field.of(scan.collection(), it), isMax)));
+      for (int next : fieldsAfter(field.index(), scan.collection())) {
+        order.add(new PlanNode.SortKey(Expression.Field.of(scan.collection(), next), isMax));
+      }
     }
     for (PlanNode.SortKey key : withoutTies().keys) {
       order.add(new PlanNode.SortKey(key.expression(), key.isDescending() == isMax));
     }
     return new RowSelection(input, where(isSet).conditions, order, RowRange.FIRST);
+  }
+
+  /** Returns the shortest rest of an order after a field. The end of the key has no ties. */
+  private static List<Integer> fieldsAfter(int field, CollectionVersion collection) {
+    List<Integer> key = collection.identity().key().stream().map(collection::indexOf).toList();
+    return ValueRange.ordersOf(collection).stream()
+        .filter(
+            it -> it.contains(field) && !(it.equals(key) && key.indexOf(field) == key.size() - 1))
+        .map(it -> it.subList(it.indexOf(field) + 1, it.size()))
+        .min(Comparator.comparingInt(List::size))
+        .orElse(List.of());
   }
 
   /** Puts the plan together. */
