@@ -2,6 +2,7 @@ package io.defradb.db.overlay;
 
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.KeyRange;
@@ -32,6 +33,9 @@ public final class Overlay implements AutoCloseable {
   /** Memory of an entry without its key and value, in bytes. */
   private static final int ENTRY_COST = 112;
 
+  /** Memory of the entries that {@link #getRepeatedly} keeps, in bytes. */
+  private static final int KEPT_BYTES_MAX = 128 << 10;
+
   private static final VarHandle LONGS =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -43,6 +47,7 @@ public final class Overlay implements AutoCloseable {
   private final LongSet marks = new LongSet();
   private final List<Runnable> undo = new ArrayList<>();
   private final Map<ColumnFamily, Read> lastReads = new HashMap<>();
+  private final Map<StoredKey, Read> keptReads = new HashMap<>();
   private final List<EmptyRange> emptyRanges = new ArrayList<>();
   private final List<Snapshot> adopted = new ArrayList<>();
   private @Nullable SpilledWrites spilled;
@@ -52,6 +57,7 @@ public final class Overlay implements AutoCloseable {
   private boolean isUndoKept;
   private int spills;
   private long bytes;
+  private long keptBytes;
 
   /**
    * A write.
@@ -118,13 +124,39 @@ public final class Overlay implements AutoCloseable {
     return last.value;
   }
 
+  /**
+   * Reads like {@link #getUntracked}, and keeps what the snapshot has. It is for keys that many
+   * writes of a transaction read, such as the targets of links.
+   */
+  public byte @Nullable [] getRepeatedly(ColumnFamily columnFamily, byte[] key) {
+    check();
+    Change change = written(columnFamily, key);
+    if (change != null) {
+      return change.value();
+    }
+    var storedKey = new StoredKey(columnFamily, Bytes.wrap(key));
+    Read read = keptReads.get(storedKey);
+    if (read == null) {
+      read = new Read(key, stored(columnFamily, key));
+      keptReads.put(storedKey, read);
+      keptBytes += ENTRY_COST + key.length + (read.value == null ? 0L : read.value.length);
+      if (keptBytes > KEPT_BYTES_MAX) {
+        keptReads.clear();
+        keptBytes = 0;
+      }
+    }
+    return read.value;
+  }
+
   private byte @Nullable [] find(ColumnFamily columnFamily, byte[] key) {
+    Change change = written(columnFamily, key);
+    return change == null ? stored(columnFamily, key) : change.value();
+  }
+
+  private @Nullable Change written(ColumnFamily columnFamily, byte[] key) {
     TreeMap<byte[], Change> own = writes.get(columnFamily);
     Change change = own == null ? null : own.get(key);
-    if (change == null && spilled != null) {
-      change = spilled.get(columnFamily, key);
-    }
-    return change == null ? stored(columnFamily, key) : change.value();
+    return change == null && spilled != null ? spilled.get(columnFamily, key) : change;
   }
 
   private byte @Nullable [] stored(ColumnFamily columnFamily, byte[] key) {
@@ -147,6 +179,8 @@ public final class Overlay implements AutoCloseable {
       }
     }
   }
+
+  private record StoredKey(ColumnFamily columnFamily, Bytes key) {}
 
   private record EmptyRange(ColumnFamily columnFamily, KeyRange range) {}
 

@@ -180,7 +180,7 @@ record Links(
   /** Reads a target without a conflict, so that its changes do not make this transaction fail. */
   private byte @Nullable [] record(CollectionVersion type, DocId docId) {
     byte[] key = DocumentKey.of(into.catalog().shortId(type.collectionId()), docId);
-    return key == null ? null : into.overlay().getUntracked(ColumnFamilies.STATE, key);
+    return key == null ? null : into.overlay().getRepeatedly(ColumnFamilies.STATE, key);
   }
 
   private Optional<CollectionVersion> target(

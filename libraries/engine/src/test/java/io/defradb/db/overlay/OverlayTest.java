@@ -57,6 +57,20 @@ class OverlayTest {
     }
   }
 
+  @Test
+  void givenARepeatedRead_whenTheTransactionDeletesTheKey_thenItIsAbsent() {
+    var store = new MemoryStore();
+    store.write(new WriteBatch().put(ColumnFamilies.STATE, HIGH, HIGH), Durability.SYNC);
+    try (var overlay = new Overlay(store.snapshot(), false, 1 << 20)) {
+      assertThat(overlay.getRepeatedly(ColumnFamilies.STATE, HIGH)).isEqualTo(HIGH);
+      overlay.put(ColumnFamilies.STATE, LOW, LOW);
+      assertThat(overlay.getRepeatedly(ColumnFamilies.STATE, HIGH)).isEqualTo(HIGH);
+
+      overlay.delete(ColumnFamilies.STATE, HIGH);
+      assertThat(overlay.getRepeatedly(ColumnFamilies.STATE, HIGH)).isNull();
+    }
+  }
+
   /** A change inside another one may fail alone. */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
