@@ -226,4 +226,15 @@ class WholeSystemTest {
 
     assertThat(result.failure()).isNull();
   }
+
+  @Test
+  void givenANewHubWithoutTheFilteredType_whenASnapshotContinuesThere_thenTheTaskSurvives() {
+    Simulation.Result result =
+        Simulation.run(
+            10200171,
+            Catalog.parse(
+                "source,writes,used_documents,filters,several_hubs,new_fields,evictions,cuts,erasures,partitions,slow_links,repeated_commits,restores,dead_hubs,lake,source_filter,task_kills,hub_switches,offset_changes,compactions"));
+
+    assertThat(result.failure()).isNull();
+  }
 }

@@ -36,10 +36,12 @@ public final class Backoff {
   /**
    * Returns whether a retry may succeed. This includes a missing collection: after a purge, or on a
    * new node, its schema may follow shortly, and a gateway without a route to the node returns the
-   * same error.
+   * same error. A node reports the missing collection of a filter as an invalid argument.
    */
   public static boolean isRetryable(DefraException e) {
-    return e.code().category().isRetryable() || e.code() == ErrorCode.COLLECTION_NOT_FOUND;
+    return e.code().category().isRetryable()
+        || e.code() == ErrorCode.COLLECTION_NOT_FOUND
+        || (e.code() == ErrorCode.INVALID_ARGUMENT && e.text().startsWith("collection not found"));
   }
 
   public void succeeded() {
