@@ -103,8 +103,7 @@ final class IndexRangeReader implements RangeReader {
         values.add(value);
       }
       prefixes.add(values.subList(0, fields));
-      entry =
-          ascending(Entries.after(Arrays.copyOf(entry, definition.length(entry, fields)))).next();
+      entry = skip(entry, fields, false);
     }
     return prefixes;
   }
@@ -120,14 +119,17 @@ final class IndexRangeReader implements RangeReader {
         break;
       }
       values.add(value);
-      byte[] prefix = Arrays.copyOf(entry, definition.length(entry, field + 1));
-      entry =
-          (isDescending
-                  ? new MergedEntries(lists, from, prefix, true)
-                  : ascending(Entries.after(prefix)))
-              .next();
+      entry = skip(entry, field + 1, isDescending);
     }
     return values;
+  }
+
+  /** Returns the next entry that differs from the given entry in its first fields. */
+  private byte @Nullable [] skip(byte[] entry, int fields, boolean isDescending) {
+    byte[] prefix = Arrays.copyOf(entry, definition.length(entry, fields));
+    return isDescending
+        ? new MergedEntries(lists, from, prefix, true).next()
+        : ascending(Entries.after(prefix)).next();
   }
 
   @Override

@@ -368,6 +368,11 @@ public sealed interface PlanNode {
       return new Group(source, keys, uses, null, true, isLastMemberUsed, groups);
     }
 
+    /** Returns whether the members of a group are grouped again. */
+    public boolean hasInnerGroups() {
+      return uses.stream().anyMatch(MemberUse::isOfInnerGroups);
+    }
+
     @Override
     public Kind kind() {
       return Kind.GROUP;
@@ -380,5 +385,9 @@ public sealed interface PlanNode {
    * @param slot where a group stores the members, or the result of the aggregate
    * @param aggregate has the members as a target; null if they are listed
    */
-  record MemberUse(int slot, RowSelection members, Expression.@Nullable Aggregated aggregate) {}
+  record MemberUse(int slot, RowSelection members, Expression.@Nullable Aggregated aggregate) {
+    public boolean isOfInnerGroups() {
+      return !(members.input() instanceof GroupMembers);
+    }
+  }
 }

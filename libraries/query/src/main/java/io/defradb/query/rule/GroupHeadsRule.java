@@ -86,7 +86,7 @@ final class GroupHeadsRule {
               instanceof Expression.Field field) {
         members = members.extreme(field, aggregate.function().equals("_max"));
       }
-      if (!(use.members().input() instanceof PlanNode.GroupMembers)
+      if (use.isOfInnerGroups()
           || members.range().end() == Long.MAX_VALUE
           || firstField(members) < 0) {
         return null;

@@ -30,7 +30,7 @@ final class GroupPageRule {
     Function<List<Value>, PlanNode> planner =
         values -> {
           PlanNode some = group.over(members.where(RowCondition.oneOf(key, values)).plan());
-          return PlanRules.rewriteJoined(
+          return PlanRules.rewriteDerived(
               new RowSelection(some, page.conditions(), page.keys(), page.range()));
         };
     return filter.of(scan, 1).stream()
@@ -50,7 +50,6 @@ final class GroupPageRule {
     return !group.keys().isEmpty()
         && group.isSortedAfter()
         && !group.isLastMemberUsed()
-        && group.uses().stream()
-            .allMatch(it -> it.members().input() instanceof PlanNode.GroupMembers);
+        && !group.hasInnerGroups();
   }
 }

@@ -24,7 +24,7 @@ final class MemberOrderRule {
   private static boolean isExact(PlanNode.MemberUse use) {
     Expression.Aggregated aggregate = use.aggregate();
     return aggregate != null
-        && use.members().input() instanceof PlanNode.GroupMembers
+        && !use.isOfInnerGroups()
         && use.members().range().isAll()
         && aggregate.targets().stream()
             .allMatch(

@@ -40,7 +40,7 @@ public final class PlanRules {
    * Rewrites one side of a join, or the groups of a page. The caller has not named its DocIDs, so
    * none is reported as denied or missed.
    */
-  static PlanNode rewriteJoined(RowSelection selection) {
+  static PlanNode rewriteDerived(RowSelection selection) {
     return rewrite(selection.plan(), node -> node);
   }
 

@@ -27,7 +27,7 @@ final class RelatedRangeRule {
     Function<Value, PlanNode> planner =
         docId -> {
           RowSelection rows = linkedTo(docId, relation, list);
-          return SemiJoinRule.apply(rows, PlanRules.rewriteJoined(rows));
+          return SemiJoinRule.apply(rows, PlanRules.rewriteDerived(rows));
         };
     PlanNode sample = RowSelection.of(planner.apply(SAMPLE)).input();
     boolean isNarrower =
@@ -50,7 +50,7 @@ final class RelatedRangeRule {
     Function<Value, PlanNode> planner =
         docId -> {
           RowSelection rows = linkedTo(docId, relation, list);
-          return GroupHeadsRule.apply(rows, group.over(PlanRules.rewriteJoined(rows)));
+          return GroupHeadsRule.apply(rows, group.over(PlanRules.rewriteDerived(rows)));
         };
     return isStoredList(relation)
             && ties(relation).isEmpty()

@@ -39,7 +39,7 @@ final class SemiJoinRule {
         isSortedInMemory ? Long.MAX_VALUE : selection.range().end(),
         keys -> {
           RowCondition bound = replace(selection.condition(), join -> listed(join, keys.get(join)));
-          return PlanRules.rewriteJoined(
+          return PlanRules.rewriteDerived(
               new RowSelection(scan, List.of(bound), selection.keys(), selection.range()));
         },
         fallback);

@@ -58,7 +58,6 @@ final class TopRowsRule implements PlanRule {
     PlanNode.SortKey first = sort.keys().get(0);
     return (first.expression().equals(key) || first.expression().equals(field))
         && members.sort().keys().get(0).equals(new PlanNode.SortKey(field, first.isDescending()))
-        && group.uses().stream()
-            .allMatch(it -> it.members().input() instanceof PlanNode.GroupMembers);
+        && !group.hasInnerGroups();
   }
 }
