@@ -12,9 +12,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * Measures how fast a new replicator delivers ingested documents. Each command starts a pair of
- * nodes. The pairs take turns with a new collection each, and the first half of the turns is a
- * warm-up. The time of Java's compilers is left out of the CPU time.
+ * Measures how fast a replicator delivers ingested documents. Each command starts a pair of nodes.
+ * The pairs take turns with a new collection each, and the first half of the turns is a warm-up.
+ * The time of Java's compilers is left out of the CPU time.
  */
 @Command(
     name = "backlog-benchmark",
@@ -29,6 +29,12 @@ public final class BacklogBenchmark implements Callable<Integer> {
 
   @Option(names = "--documents", description = "The backlog of one turn.")
   int documents = 20_000;
+
+  @Option(
+      names = "--outage",
+      description =
+          "The backlog grows while the receiver is suspended, instead of before the replicator exists.")
+  boolean isOutage;
 
   @Option(names = "--port", description = "The first port; each pair takes four.")
   int port = 19_500;
@@ -88,13 +94,22 @@ public final class BacklogBenchmark implements Callable<Integer> {
     PeerPair pair = sums.pair;
     String collection = "Person" + turn;
     pair.define(collection, IngestedPeople.sdl(collection));
+    if (isOutage) {
+      pair.replicate(collection);
+      NodeProcess.pause(1000); // the replicator finds no existing documents
+      pair.receiver().signal("STOP");
+    }
     try (HttpConnection writer = pair.writer().connect()) {
       IngestedPeople.ingest(writer, collection, turn * documents, (turn + 1) * documents);
     }
     sums.senderMicros -= pair.writer().workMicros();
     sums.receiverMicros -= pair.receiver().workMicros();
     sums.nanos -= System.nanoTime();
-    pair.replicate(collection);
+    if (isOutage) {
+      pair.receiver().signal("CONT");
+    } else {
+      pair.replicate(collection);
+    }
     if (Replicating.await(pair.receiver(), collection, documents) < documents) {
       throw new IOException("not all documents have arrived");
     }

@@ -85,6 +85,14 @@ final class NodeProcess {
     }
   }
 
+  /** Sends a signal such as {@code STOP} to the node. */
+  void signal(String name) throws IOException {
+    Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid()).start();
+    if (kill.onExit().join().exitValue() != 0) {
+      throw new IOException("the node did not get the signal " + name);
+    }
+  }
+
   boolean isAlive() {
     return process.isAlive();
   }
