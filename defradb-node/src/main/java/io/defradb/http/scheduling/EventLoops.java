@@ -69,7 +69,10 @@ public final class EventLoops extends NioEventLoopGroup {
       }
       AtomicInteger load = emptiest.load();
       if (load.compareAndSet(least, least + CONNECTION)) {
-        emptiest.hasThread().set(true);
+        if (!emptiest.hasThread().getAndSet(true)) {
+          // Netty wakes a loop every second while it has no timer.
+          emptiest.executor().scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.DAYS);
+        }
         ChannelFuture registered = emptiest.executor().register(connection);
         connection.closeFuture().addListener(unused -> load.addAndGet(-CONNECTION));
         return registered;
