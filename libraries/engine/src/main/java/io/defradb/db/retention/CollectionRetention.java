@@ -90,6 +90,8 @@ final class CollectionRetention {
         hasBegun = true;
       }
       probe(collection, round);
+      // A writer must not fill the last tenth while the rules take their time.
+      limitWrites(collection.collectionId(), sizes.get(collection), round);
       if (promising.begins(
           sizes.get(collection), policy.maxBytes(), context.database().lastSeq())) {
         passes.remove(Rule.PROMISE);
