@@ -3,6 +3,7 @@ package io.defradb.fleet.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.Database;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.fleet.FleetCheck;
@@ -100,6 +101,32 @@ class HubCostTest {
 
     assertThat(reads)
         .allSatisfy((work, count) -> assertThat(count).as(work).isLessThan(FOREIGN / 2));
+  }
+
+  @Test
+  @Tag("slow")
+  void givenManyNotesOfItsSite_whenADeviceJoins_thenItsSettingDoesNotWaitForThem() {
+    SimulatedFleet.apply(
+        fleet.hub,
+        YAML.replace("type Event", "type Setting { id: Int @key site: String } type Event")
+            + "  - {collection: Setting, direction: down}\n");
+    IntStream.range(0, 600).forEach(i -> write(fleet.hub, "Note", "north"));
+    DocId setting = write(fleet.hub, "Setting", "north");
+
+    SimulatedMember north = join("north");
+    awaitNotes(north, 600);
+
+    Database database = north.replica().database();
+    long seq =
+        database.read(
+            it ->
+                it.commits()
+                    .tip(it.catalog().requireByName("Setting"), setting)
+                    .orElseThrow()
+                    .seq());
+    assertThat(database.read(it -> it.log().newestSeq()) - seq)
+        .as("later commits")
+        .isGreaterThan(100);
   }
 
   @Test

@@ -7,8 +7,10 @@ import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.changes.PullPosition.Progress;
+import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.gate.pacing.FlowGroup;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -19,6 +21,16 @@ import java.util.stream.Stream;
  * thread-safe.
  */
 final class PagePlan {
+  /**
+   * Each collection gets a page of its existing documents, and then the collection that has come
+   * furthest. DocIDs are hashes, so a site's few settings do not wait for its many readings.
+   */
+  private static final Comparator<Progress> SMALLEST_FIRST =
+      Comparator.comparing((Progress it) -> !ChainHeads.COLLECTION.equals(it.next()))
+          .thenComparing(
+              it -> Objects.requireNonNullElse(it.next(), ChainHeads.COLLECTION),
+              Comparator.reverseOrder());
+
   private final Transaction transaction;
   private final PageSelection selection;
   private final Map<String, Progress> progress;
@@ -45,8 +57,10 @@ final class PagePlan {
   int add(FlowGroup group) {
     boolean isWaiting = !group.delay().isZero();
     budget.beginGroup(isWaiting ? 0 : group.changesMax());
-    progress.replaceAll(
-        (id, now) -> group.collectionIds().contains(id) ? addExisting(id, now) : now);
+    progress.entrySet().stream()
+        .filter(it -> group.collectionIds().contains(it.getKey()))
+        .sorted(Map.Entry.comparingByValue(SMALLEST_FIRST))
+        .forEachOrdered(it -> it.setValue(addExisting(it.getKey(), it.getValue())));
     long seq = addChanged(group);
     boolean isMore = seq < transaction.log().newestSeq();
     for (String id : group.collectionIds()) {
