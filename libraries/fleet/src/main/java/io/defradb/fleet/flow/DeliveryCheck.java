@@ -11,16 +11,12 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Sharing;
-import io.defradb.replication.gate.changes.CheckResult;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.replication.job.follow.SyncRecords;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.pull.PullClient;
 import io.defradb.replication.service.LinkServices;
-import io.defradb.schedule.Backoff;
-import io.defradb.schedule.Outcome;
-import io.defradb.schedule.Task;
 import io.defradb.schedule.TaskScope;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -30,16 +26,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a hub complete after a failover or its restart. It names the commits that another hub or
- * run has acknowledged, and has those pushed again that the hub lacks. Afterwards it stores from
- * time to time what the hub has, which limits the next check. Used in its scope only.
+ * run has acknowledged, and has those pushed again that the hub lacks. Afterwards {@link
+ * Confirmations} limit the next check. Used in its scope only.
  */
 final class DeliveryCheck {
-  private static final Duration CONFIRMATION_DELAY = Duration.ofMinutes(5);
-  private static final Duration EARLY_CONFIRMATION_DELAY = Duration.ofSeconds(5);
   private static final Duration PUSH_PAUSE = Duration.ofSeconds(1);
   private static final int ENTRIES_MAX = 10_000;
   private static final int UNCONFIRMED_MAX = 50_000;
@@ -54,11 +49,15 @@ final class DeliveryCheck {
   private final PullClient client;
   private final PeerId hub;
   private final Runnable onComplete;
-  private final Task confirmations;
+  private final Confirmations confirmations;
   private boolean isComplete;
 
   DeliveryCheck(
-      LinkServices services, TaskScope scope, Connection connection, Runnable onComplete) {
+      LinkServices services,
+      Supplier<FlowPlan> plan,
+      TaskScope scope,
+      Connection connection,
+      Runnable onComplete) {
     this.services = services;
     this.records = new SyncRecords(services.database());
     this.scopes = new Scopes(services.filters()::compile);
@@ -66,7 +65,7 @@ final class DeliveryCheck {
     this.client = new PullClient(connection);
     this.hub = connection.remotePeer();
     this.onComplete = onComplete;
-    this.confirmations = scope.task(Backoff.LOCAL, this::confirm);
+    this.confirmations = new Confirmations(services, plan, scope, connection);
   }
 
   /**
@@ -188,45 +187,10 @@ final class DeliveryCheck {
         : null;
   }
 
-  /** Schedules a confirmation, because the log has grown. */
+  /** Notes that the local log has grown. */
   void changed() {
-    if (isComplete && isFarAhead()) {
-      confirmations.request(EARLY_CONFIRMATION_DELAY);
-    } else if (isComplete && confirmations.isIdle()) {
-      confirmations.request(services.scheduler().vary(CONFIRMATION_DELAY));
+    if (isComplete) {
+      confirmations.changed();
     }
-  }
-
-  /** Returns whether the check after a restart would have to name many commits. */
-  private boolean isFarAhead() {
-    return services.database().read(it -> it.log().newestSeq()) - load().confirmed() > ENTRIES_MAX;
-  }
-
-  private Outcome confirm() {
-    boolean isBehind;
-    long seq;
-    Map<String, String> filters;
-    try (Transaction transaction = services.database().begin(true)) {
-      var progress = new PushProgress(transaction, hub);
-      filters = progress.filters();
-      seq = filters.isEmpty() ? load().checked() : progress.acknowledgedSeq();
-      isBehind = progress.isBehind();
-    }
-    if (seq > load().confirmed()) {
-      scope.after(client.check(PullRequest.Check.EMPTY), result -> store(result, seq, filters));
-    }
-    return isBehind
-        ? new Outcome.Repeat(
-            isFarAhead() ? EARLY_CONFIRMATION_DELAY : services.scheduler().vary(CONFIRMATION_DELAY))
-        : Outcome.DONE;
-  }
-
-  private void store(CheckResult result, long seq, Map<String, String> filters) {
-    try (Transaction transaction = services.database().begin(true)) {
-      if (!new PushProgress(transaction, hub).filters().equals(filters)) {
-        return;
-      }
-    }
-    load().withConfirmed(result.position(), seq).store(records, hub);
   }
 }

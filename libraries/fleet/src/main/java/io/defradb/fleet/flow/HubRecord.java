@@ -4,6 +4,7 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.gate.changes.Checkpoints;
 import io.defradb.replication.job.follow.SyncRecords;
 import java.util.List;
 
@@ -37,6 +38,7 @@ record HubRecord(Bytes instance, Bytes position, long confirmed, long checked, l
 
   static void delete(SyncRecords records, PeerId hub) {
     records.forgetPosition(hub);
+    Checkpoints.remove(records.database(), hub);
     records.delete(PREFIX + hub);
   }
 

@@ -4,6 +4,7 @@ import io.defradb.db.Transaction;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.changes.PullPage;
@@ -12,7 +13,6 @@ import io.defradb.replication.job.follow.FollowedCollection;
 import io.defradb.replication.job.follow.FollowerListener;
 import io.defradb.replication.job.follow.LogFollower;
 import io.defradb.replication.job.follow.PeerProblems;
-import io.defradb.replication.job.follow.SyncRecords;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.TaskScope;
 import java.time.Duration;
@@ -83,6 +83,7 @@ final class HubSession implements FollowerListener {
     this.delivery =
         new DeliveryCheck(
             services,
+            context.plan(),
             scope,
             connection,
             () -> {
@@ -226,14 +227,20 @@ final class HubSession implements FollowerListener {
   }
 
   /**
-   * Makes the other hubs list their documents again. This hub may be behind them, and send a
-   * document that has left the filter before the stored position in their logs.
+   * Removes the positions at the other hubs. This hub may be behind them, and send a document that
+   * has left the filter before the stored position in their logs.
    */
   private void resetOtherPositions() {
-    SyncRecords records = context.pushes().records;
-    HubRecord.hubs(records).stream()
-        .filter(other -> !other.equals(hub.id()))
-        .forEach(records::forgetPosition);
+    otherHubs().forEach(context.pushes().records::forgetPosition);
+  }
+
+  @Override
+  public List<PeerId> otherHubs() {
+    return context.plan().get().linksAll()
+        ? List.of()
+        : HubRecord.hubs(context.pushes().records).stream()
+            .filter(other -> !other.equals(hub.id()))
+            .toList();
   }
 
   @Override

@@ -12,7 +12,6 @@ import io.defradb.replication.gate.PeerAccess;
 import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Workers;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
@@ -37,18 +36,15 @@ public final class ChangeReader implements AutoCloseable {
   private final EventLoop loop;
   private final PageReader reader;
   private final LogWaits waits;
-
   private final Executor workers;
-  private final Bytes instance;
 
   public ChangeReader(Host host, Gate gate, FlowPacer pacer, EventBus events, Scheduler scheduler) {
     this.loop = host.loop();
-    this.reader = new PageReader(gate.database(), gate.views(), pacer);
+    byte[] start = Bytes.utf8(host.id() + " " + loop.nanoTime()).toArray();
+    Bytes instance = Bytes.wrap(Arrays.copyOf(Sha256.hash(start), Long.BYTES));
+    this.reader = new PageReader(gate.database(), gate.views(), pacer, instance);
     this.waits = new LogWaits(scheduler, events, new WaitScan(reader));
-
     this.workers = scheduler.workers();
-    byte[] start = ByteBuffer.allocate(Long.BYTES).putLong(loop.nanoTime()).array();
-    this.instance = Bytes.wrap(Arrays.copyOf(Sha256.hash(start), Long.BYTES));
     host.listen(waits);
   }
 
@@ -85,7 +81,7 @@ public final class ChangeReader implements AutoCloseable {
       return page.thenApply(PullPage::encode);
     }
     if (request instanceof PullRequest.Check check) {
-      return caller.read(view -> CheckResult.of(check, instance, view).encode());
+      return caller.read(view -> CheckResult.of(check, reader.instance(), view).encode());
     }
     return caller.readAs(
         principal, view -> reader.heads(view, (PullRequest.Heads) request).encode());

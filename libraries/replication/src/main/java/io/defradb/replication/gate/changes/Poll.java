@@ -77,8 +77,7 @@ final class Poll {
       }
     }
     var omitted = new OwnCommits(request.omitsOwn() ? client : null);
-    PageReader.Paced paced =
-        reader.changes(peer(), principal, request.selections(), position, omitted);
+    PageReader.Paced paced = reader.changes(peer(), principal, request, position, omitted);
     PullPage page = paced.page();
     position = page.position();
     List<Boolean> acceptedNow = page.parts().stream().map(PullPage.Part::isAccepted).toList();

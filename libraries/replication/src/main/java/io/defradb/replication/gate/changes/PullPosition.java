@@ -23,8 +23,11 @@ import org.jspecify.annotations.Nullable;
  *     collections after the last
  * @param next the DocID at which that collection continues
  * @param paced the progress of each collection, if priorities or rate limits made them differ
+ * @param instance the server's run, by which another hub finds its {@link Checkpoints}; empty if
+ *     the progress differs between the collections
  */
-record PullPosition(Bytes selection, Bytes log, int collection, DocId next, List<Progress> paced) {
+record PullPosition(
+    Bytes selection, Bytes log, int collection, DocId next, List<Progress> paced, Bytes instance) {
   private static final int VERSION = 1;
   private static final int VERSION_PACED = 2;
 
@@ -36,18 +39,19 @@ record PullPosition(Bytes selection, Bytes log, int collection, DocId next, List
   record Progress(long seq, @Nullable DocId next) {}
 
   PullPosition(Bytes selection, Bytes log, int collection, DocId next) {
-    this(selection, log, collection, next, List.of());
+    this(selection, log, collection, next, List.of(), Bytes.EMPTY);
   }
 
-  static PullPosition of(Bytes selection, List<Progress> all, LogReader log) {
+  static PullPosition of(Bytes selection, List<Progress> all, LogReader log, Bytes instance) {
     long seq = all.stream().mapToLong(Progress::seq).max().orElseGet(log::newestSeq);
     int done = (int) all.stream().takeWhile(one -> one.next == null).count();
     DocId first = done < all.size() ? all.get(done).next : null;
     DocId next = first == null ? ChainHeads.COLLECTION : first;
-    var common = new PullPosition(selection, LogPosition.after(seq, log), done, next);
+    var common =
+        new PullPosition(selection, LogPosition.after(seq, log), done, next, List.of(), instance);
     return common.progress(all.size(), seq).equals(all)
         ? common
-        : new PullPosition(selection, common.log, done, next, all);
+        : new PullPosition(selection, common.log, done, next, all, Bytes.EMPTY);
   }
 
   /** Returns the progress of {@code count} collections. {@code seq} is that of {@link #log}. */
@@ -67,6 +71,9 @@ record PullPosition(Bytes selection, Bytes log, int collection, DocId next, List
     var out = new ByteSink().octet(paced.isEmpty() ? VERSION : VERSION_PACED);
     out.prefixed(selection).prefixed(log).varint(collection);
     ChainCodec.write(out, next);
+    if (paced.isEmpty()) {
+      out.prefixed(instance);
+    }
     for (Progress one : paced) {
       out.varint(one.seq).octet(one.next == null ? 0 : 1);
       if (one.next != null) {
@@ -85,7 +92,13 @@ record PullPosition(Bytes selection, Bytes log, int collection, DocId next, List
     }
     List<Progress> paced = new ArrayList<>();
     var position =
-        new PullPosition(in.prefixed(), in.prefixed(), in.small(), ChainCodec.docId(in), paced);
+        new PullPosition(
+            in.prefixed(),
+            in.prefixed(),
+            in.small(),
+            ChainCodec.docId(in),
+            paced,
+            version == VERSION && !in.isAtEnd() ? in.prefixed() : Bytes.EMPTY);
     while (version == VERSION_PACED && !in.isAtEnd()) {
       paced.add(
           new Progress(Math.max(0, in.varint()), in.octet() == 0 ? null : ChainCodec.docId(in)));

@@ -19,6 +19,7 @@ public sealed interface PullRequest {
   int COLLECTIONS_MAX = 512;
   int DOCUMENTS_MAX = 256;
   int COMMITS_MAX = 512;
+  int HUBS_MAX = 8;
   Duration WAIT_MAX = Duration.ofMinutes(15);
 
   /**
@@ -34,8 +35,14 @@ public sealed interface PullRequest {
    * @param position from the last page; empty = all documents
    * @param timeout how long the server waits for a change, at most {@link #WAIT_MAX}
    * @param omitsOwn whether to leave out the documents whose heads the client has sent
+   * @param elsewhere the client's positions at up to {@value #HUBS_MAX} other hubs
    */
-  record Changes(List<Selection> selections, Bytes position, Duration timeout, boolean omitsOwn)
+  record Changes(
+      List<Selection> selections,
+      Bytes position,
+      Duration timeout,
+      boolean omitsOwn,
+      List<Bytes> elsewhere)
       implements PullRequest {
     private static final int KIND = 1;
 
@@ -44,11 +51,21 @@ public sealed interface PullRequest {
       this(selections, position, timeout, false);
     }
 
+    /** Creates a request without positions at other hubs. */
+    public Changes(List<Selection> selections, Bytes position, Duration timeout, boolean omitsOwn) {
+      this(selections, position, timeout, omitsOwn, List.of());
+    }
+
     @Override
     public Bytes encode() {
       var out = new ByteSink().octet(KIND).varint(selections.size());
       selections.forEach(next -> out.text(next.collectionId()).text(next.filter()));
-      return Bytes.wrap(out.prefixed(position).varint(timeout.toMillis()).bool(omitsOwn).toBytes());
+      out.prefixed(position).varint(timeout.toMillis()).bool(omitsOwn);
+      if (!elsewhere.isEmpty()) {
+        out.varint(elsewhere.size());
+        elsewhere.forEach(out::prefixed);
+      }
+      return Bytes.wrap(out.toBytes());
     }
 
     private static Changes read(ByteSource in) {
@@ -58,7 +75,8 @@ public sealed interface PullRequest {
           selections,
           in.prefixed(),
           Duration.ofMillis(Math.min(in.small(), WAIT_MAX.toMillis())),
-          !in.isAtEnd() && in.octet() == 1);
+          !in.isAtEnd() && in.octet() == 1,
+          in.isAtEnd() ? List.of() : list(in, HUBS_MAX, ByteSource::prefixed));
     }
   }
 
@@ -83,12 +101,19 @@ public sealed interface PullRequest {
    * Asks which of at most {@value #COMMITS_MAX} commits the server lacks.
    *
    * @param position from an earlier {@link CheckResult}; may be empty
+   * @param collectionIds asks which other hubs have these collections up to the position
    */
-  record Check(Bytes position, List<Cid> commits) implements PullRequest {
+  record Check(Bytes position, List<Cid> commits, List<String> collectionIds)
+      implements PullRequest {
     /** Only shows that the server responds. */
     public static final Check EMPTY = new Check(Bytes.EMPTY, List.of());
 
     private static final int KIND = 3;
+
+    /** Creates a request that does not concern other hubs. */
+    public Check(Bytes position, List<Cid> commits) {
+      this(position, commits, List.of());
+    }
 
     @Override
     public List<Selection> selections() {
@@ -97,7 +122,19 @@ public sealed interface PullRequest {
 
     @Override
     public Bytes encode() {
-      return Bytes.wrap(new ByteSink().octet(KIND).prefixed(position).cids(commits).toBytes());
+      var out = new ByteSink().octet(KIND).prefixed(position).cids(commits);
+      if (!collectionIds.isEmpty()) {
+        out.varint(collectionIds.size());
+        collectionIds.forEach(out::text);
+      }
+      return Bytes.wrap(out.toBytes());
+    }
+
+    private static Check read(ByteSource in) {
+      return new Check(
+          in.prefixed(),
+          list(in, COMMITS_MAX, ByteSource::cid),
+          in.isAtEnd() ? List.of() : list(in, COLLECTIONS_MAX, ByteSource::text));
     }
   }
 
@@ -112,7 +149,7 @@ public sealed interface PullRequest {
     return switch (in.octet()) {
       case Changes.KIND -> Changes.read(in);
       case Heads.KIND -> new Heads(in.text(), list(in, DOCUMENTS_MAX, ChainCodec::docId));
-      case Check.KIND -> new Check(in.prefixed(), list(in, COMMITS_MAX, ByteSource::cid));
+      case Check.KIND -> Check.read(in);
       default -> throw ChainCodec.fault();
     };
   }

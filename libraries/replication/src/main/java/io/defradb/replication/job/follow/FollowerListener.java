@@ -1,6 +1,7 @@
 package io.defradb.replication.job.follow;
 
 import io.defradb.embedded.sync.SyncProblem;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.changes.PullPage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +15,11 @@ import java.util.concurrent.CompletionStage;
 public interface FollowerListener {
   /** Returns the collections for the next request, in a stable order. */
   List<FollowedCollection> collections();
+
+  /** Returns the other hubs with the same documents, whose positions the peer may continue from. */
+  default List<PeerId> otherHubs() {
+    return List.of();
+  }
 
   /** Updates the local types. It is called when the peer's may have changed, and on each retry. */
   default CompletionStage<?> updateTypes() {

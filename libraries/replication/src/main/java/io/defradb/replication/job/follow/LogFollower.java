@@ -42,6 +42,7 @@ public final class LogFollower {
   private long round;
   private boolean isWoken;
   private boolean isCaughtUp;
+  private boolean hasPage;
 
   /** False while a new list of the peer's documents is read that began on this connection. */
   private boolean hasListed = true;
@@ -157,8 +158,17 @@ public final class LogFollower {
                 request.collections.stream().map(FollowedCollection::selection).toList(),
                 position,
                 mayWait ? timeout : Duration.ZERO,
-                polling.omitsOwn() && hasListed)),
+                polling.omitsOwn() && hasListed,
+                hasPage ? List.of() : positionsElsewhere())),
         request::received);
+  }
+
+  private List<Bytes> positionsElsewhere() {
+    return listener.otherHubs().stream()
+        .map(records::position)
+        .filter(it -> !it.isEmpty())
+        .limit(PullRequest.HUBS_MAX)
+        .toList();
   }
 
   /** Lets the peer list its documents again if this node has truncated a pulled collection. */
@@ -282,6 +292,7 @@ public final class LogFollower {
 
     private void fetched(PullPage page) {
       position = page.position();
+      hasPage = true;
       isCaughtUp = !page.isMore();
       hasListed = isCaughtUp || hasListed && page.start() == PullPage.Start.RESUMED;
       hasExisting = isCaughtUp || hasExisting && page.start() == PullPage.Start.RESUMED;

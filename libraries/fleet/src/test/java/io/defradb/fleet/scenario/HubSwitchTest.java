@@ -1,0 +1,101 @@
+package io.defradb.fleet.scenario;
+
+import static io.defradb.fleet.scenario.SiteReadings.NORTH;
+import static io.defradb.fleet.scenario.SiteReadings.count;
+import static io.defradb.fleet.scenario.SiteReadings.write;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.defradb.fleet.testing.SimulatedFleet;
+import io.defradb.fleet.testing.SimulatedMember;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A device with a history of its own switches between two hubs. */
+@Tag("slow")
+class HubSwitchTest {
+  private static final int HISTORY = 600;
+
+  /** The CIDs of the history alone have 21,600 bytes. */
+  private static final int SWITCH_BYTES_MAX = 15_000;
+
+  private final SimulatedFleet fleet = new SimulatedFleet(1, SiteReadings.YAML, true);
+  private final SimulatedMember first = fleet.hub;
+  private final SimulatedMember second = fleet.joinHub("hub-b");
+  private SimulatedMember device;
+  private int written;
+
+  @BeforeEach
+  void writeHistory() {
+    fleet.network.part("north", "hub-b");
+    device = fleet.join("north", "", NORTH);
+    IntStream.range(0, HISTORY).forEach(any -> writeAt(device));
+    writeForAWhile();
+  }
+
+  private void writeAt(SimulatedMember member) {
+    write(member, "north", written++);
+  }
+
+  /** A device stores its positions several times per hour. */
+  private void writeForAWhile() {
+    for (int i = 0; i < 9; i++) {
+      writeAt(device);
+      fleet.run(Duration.ofMinutes(5));
+    }
+  }
+
+  private long traffic() {
+    return device.host().traffic().sentBytes() + device.host().traffic().receivedBytes();
+  }
+
+  /** Returns the bytes until device and hub have all readings, including a new one of each. */
+  private long switchTo(SimulatedMember hub) {
+    long before = traffic();
+    writeAt(hub);
+    writeAt(device);
+    fleet.await("both have all readings", () -> count(device) == written && count(hub) == written);
+    fleet.run(Duration.ofSeconds(10));
+    return traffic() - before;
+  }
+
+  @Test
+  void whenItSwitchesBackAndForth_thenNeitherSideNamesTheHistory() {
+    first.kill();
+    fleet.network.join("north", "hub-b");
+    assertThat(switchTo(second)).isLessThan(SWITCH_BYTES_MAX);
+
+    fleet.network.part("north", "hub-a");
+    first.start();
+    IntStream.range(0, HISTORY).forEach(any -> writeAt(device));
+    writeForAWhile();
+    second.kill();
+    fleet.network.join("north", "hub-a");
+    assertThat(switchTo(first)).isLessThan(SWITCH_BYTES_MAX);
+  }
+
+  @Test
+  void givenThatTheHubsWereParted_thenWhatEachHubLackedArrives() {
+    fleet.network.part("hub-a", "hub-b");
+    writeAt(second);
+    writeForAWhile();
+    first.kill();
+    fleet.network.join("north", "hub-b");
+
+    assertThat(switchTo(second)).isLessThan(SWITCH_BYTES_MAX);
+  }
+
+  @Test
+  void givenThatItWasOffline_thenItGetsWhatBothHubsHaveReceivedMeanwhile() {
+    fleet.network.part("north", "hub-a");
+    writeAt(first);
+    writeAt(second);
+    writeForAWhile();
+    first.kill();
+    fleet.network.join("north", "hub-b");
+
+    assertThat(switchTo(second)).isLessThan(SWITCH_BYTES_MAX);
+  }
+}
