@@ -11,8 +11,6 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.concurrent.ImmediateEventExecutor;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
@@ -25,7 +23,6 @@ public final class TcpLoops implements AutoCloseable {
 
   private final EventLoopGroup group;
   private final TaskFailures failures = new TaskFailures(Loggers.get("net"));
-  private final Set<EventExecutor> used = ConcurrentHashMap.newKeySet();
   private final ChannelGroup sockets =
       new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE, true);
 
@@ -51,10 +48,6 @@ public final class TcpLoops implements AutoCloseable {
 
   /** Adapts one of the {@link #executors}, for transports that share them. */
   public EventLoop of(EventExecutor loop) {
-    if (used.add(loop) && !loop.isShuttingDown()) {
-      // Netty wakes a loop every second while it has no timer.
-      var unused = loop.scheduleWithFixedDelay(() -> {}, 1, 1, TimeUnit.DAYS);
-    }
     return new TcpLoop(loop, failures);
   }
 
