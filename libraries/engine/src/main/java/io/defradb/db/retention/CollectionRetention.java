@@ -58,6 +58,7 @@ final class CollectionRetention {
   private volatile boolean isKeeperForgetting;
   private String reason = "";
   private boolean hasBegun;
+  private boolean hasRoom;
 
   /** The last round in which the collection had room, or in which space was freed. */
   private long progressRound = -KEEPER_PROGRESS_ROUNDS;
@@ -91,7 +92,7 @@ final class CollectionRetention {
       }
       probe(collection, round);
       // A writer must not fill the last tenth while the rules take their time.
-      limitWrites(collection.collectionId(), sizes.get(collection), round);
+      limitWrites(collection.collectionId(), sizes.get(collection), round, hasRoom);
       if (promising.begins(
           sizes.get(collection), policy.maxBytes(), context.database().lastSeq())) {
         passes.remove(Rule.PROMISE);
@@ -108,13 +109,15 @@ final class CollectionRetention {
       }
       reason = failure.getMessage();
     }
-    limitWrites(collection.collectionId(), sizes.get(collection), round);
+    limitWrites(collection.collectionId(), sizes.get(collection), round, false);
     return isMore;
   }
 
-  private void limitWrites(String collectionId, long size, long round) {
+  /** {@code isUntried} lets writers wait, because the rules have not yet run at this size. */
+  private void limitWrites(String collectionId, long size, long round, boolean isUntried) {
     SizeLimits limits = context.database().sizeLimits();
-    if (policy.maxBytes() == 0 || size < policy.maxBytes() * SLOWING_FROM) {
+    hasRoom = policy.maxBytes() == 0 || size < policy.maxBytes() * SLOWING_FROM;
+    if (hasRoom) {
       progressRound = round;
       limits.clear(collectionId);
       return;
@@ -133,7 +136,8 @@ final class CollectionRetention {
     limits.set(
         collectionId,
         cause,
-        round < Math.max(progressRound + expectedRounds, freedRound + PROGRESS_ROUNDS));
+        isUntried
+            || round < Math.max(progressRound + expectedRounds, freedRound + PROGRESS_ROUNDS));
   }
 
   private boolean step(Rule rule, CollectionVersion collection, CollectionSizes sizes, long round) {
