@@ -37,6 +37,7 @@ record PageStart(Start kind, List<Progress> progress) {
         own == null
             ? anew(Start.NEW_SELECTION, ids, log)
             : new PageStart(Start.RESUMED, own.progress(ids.size(), seq));
+    List<Checkpoints> hubs = elsewhere.isEmpty() ? List.of() : Checkpoints.read(transaction);
     for (Bytes encoded : elsewhere) {
       PullPosition other = PullPosition.decode(encoded);
       if (other == null
@@ -44,7 +45,7 @@ record PageStart(Start kind, List<Progress> progress) {
           || other.collection() < ids.size()) {
         continue;
       }
-      for (Checkpoints checkpoints : Checkpoints.read(transaction)) {
+      for (Checkpoints checkpoints : hubs) {
         long covered = checkpoints.covered(other, transaction);
         PageStart moved =
             at(
