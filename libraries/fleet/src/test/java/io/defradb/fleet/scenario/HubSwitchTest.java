@@ -5,9 +5,12 @@ import static io.defradb.fleet.scenario.SiteReadings.count;
 import static io.defradb.fleet.scenario.SiteReadings.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +88,49 @@ class HubSwitchTest {
     fleet.network.join("north", "hub-b");
 
     assertThat(switchTo(second)).isLessThan(SWITCH_BYTES_MAX);
+  }
+
+  @Test
+  void givenThatOnlyTheLostHubHadMovedAReadingAway_thenTheDeviceGetsItsChangeLater() {
+    fleet.network.part("hub-a", "hub-b");
+    DocId docId = second.replica().database().read(it -> it.commits().allHeads().next().docId());
+    first.replica().update("Reading", docId, "{\"site\":\"south\"}");
+    fleet.run(Duration.ofSeconds(10));
+    second.replica().update("Reading", docId, "{\"value\":-1}");
+    writeForAWhile();
+    first.kill();
+    fleet.network.join("north", "hub-b");
+
+    switchTo(second);
+    fleet.await(
+        "the device has the change",
+        () ->
+            device.replica().state().get("Reading").stream()
+                .anyMatch(it -> it.get("value").asInt() == -1));
+  }
+
+  @Test
+  void givenAThirdHubThatJoinsLate_thenItGetsTheOldestReadingsFirstAndTheDeviceContinuesThere() {
+    IntStream.range(0, HISTORY).forEach(any -> writeAt(device));
+    fleet.await("both hubs have all readings", () -> count(second) == written);
+    SimulatedFleet.apply(first, SiteReadings.YAML.replace("hub-b}", "hub-b}, {name: hub-c}"));
+    fleet.network.part("north", "hub-c");
+    fleet.network.part("hub-b", "hub-c");
+    SimulatedMember third = fleet.joinHub("hub-c");
+    writeForAWhile();
+    assertThat(created(third).subList(0, 100)).isSubsetOf(created(first).subList(0, HISTORY));
+    first.kill();
+    second.kill();
+    fleet.network.join("north", "hub-c");
+
+    assertThat(switchTo(third)).isLessThan(SWITCH_BYTES_MAX);
+  }
+
+  private static List<DocId> created(SimulatedMember hub) {
+    return hub.replica().log(0).stream()
+        .filter(entry -> entry.op() == LogEntry.Op.CREATE)
+        .map(LogEntry::docId)
+        .toList();
   }
 
   @Test

@@ -3,7 +3,6 @@ package io.defradb.benchmarks.node;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
@@ -13,8 +12,8 @@ import picocli.CommandLine.Option;
 
 /**
  * Measures how fast a replicator delivers ingested documents. Each command starts a pair of nodes.
- * The pairs take turns with a new collection each, and the first half of the turns is a warm-up.
- * The time of Java's compilers is left out of the CPU time.
+ * Each pair first warms up with another collection of half the size. The time of Java's compilers
+ * is left out of the CPU time.
  */
 @Command(
     name = "backlog-benchmark",
@@ -22,13 +21,11 @@ import picocli.CommandLine.Option;
     showDefaultValues = true,
     description = "Measures the replication of a backlog between two nodes.")
 public final class BacklogBenchmark implements Callable<Integer> {
-  private static final int TURNS = 6;
-
   @Option(names = "--node", required = true, description = "The command that starts a node.")
   List<String> commands = List.of();
 
-  @Option(names = "--documents", description = "The backlog of one turn.")
-  int documents = 20_000;
+  @Option(names = "--documents", description = "The size of the backlog.")
+  int documents = 100_000;
 
   @Option(
       names = "--outage",
@@ -42,18 +39,6 @@ public final class BacklogBenchmark implements Callable<Integer> {
   @Option(names = "--dir", description = "Where the run leaves a folder with its data and logs.")
   Path parent = Path.of("target");
 
-  /** A pair with its sums over the measured turns. */
-  private static final class Measured {
-    final PeerPair pair;
-    long nanos;
-    long senderMicros;
-    long receiverMicros;
-
-    Measured(PeerPair pair) {
-      this.pair = pair;
-    }
-  }
-
   public static void main(String[] arguments) {
     System.exit(new CommandLine(new BacklogBenchmark()).execute(arguments));
   }
@@ -61,38 +46,20 @@ public final class BacklogBenchmark implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     Path folder = Files.createTempDirectory(Files.createDirectories(parent), "backlog");
-    List<Measured> all = new ArrayList<>();
-    try {
-      for (int i = 0; i < commands.size(); i++) {
-        Path writer = folder.resolve("writer" + i);
-        Path receiver = folder.resolve("receiver" + i);
-        all.add(new Measured(PeerPair.start(commands.get(i), writer, receiver, port + 4 * i)));
+    for (int i = 0; i < commands.size(); i++) {
+      Path writer = folder.resolve("writer" + i);
+      Path receiver = folder.resolve("receiver" + i);
+      try (PeerPair pair = PeerPair.start(commands.get(i), writer, receiver, port + 4 * i)) {
+        replicate(pair, "WarmUp", documents, documents / 2);
+        System.out.println(replicate(pair, "Person", 2 * documents, documents));
       }
-      for (int turn = 0; turn < TURNS; turn++) {
-        for (Measured each : all) {
-          replicate(turn < TURNS / 2 ? new Measured(each.pair) : each, turn);
-        }
-      }
-    } finally {
-      for (Measured each : all) {
-        each.pair.close();
-      }
-    }
-    double count = (double) documents * TURNS / 2;
-    for (Measured each : all) {
-      System.out.printf(
-          Locale.ROOT,
-          "%,.0f documents per second; µs of CPU time: sender %.1f, receiver %.1f%n",
-          count * 1e9 / (double) each.nanos,
-          (double) each.senderMicros / count,
-          (double) each.receiverMicros / count);
     }
     return 0;
   }
 
-  private void replicate(Measured sums, int turn) throws IOException {
-    PeerPair pair = sums.pair;
-    String collection = "Person" + turn;
+  /** Delivers the people from a number on, and describes the result. */
+  private String replicate(PeerPair pair, String collection, int first, int count)
+      throws IOException {
     pair.define(collection, IngestedPeople.sdl(collection));
     if (isOutage) {
       pair.replicate(collection);
@@ -100,21 +67,27 @@ public final class BacklogBenchmark implements Callable<Integer> {
       pair.receiver().signal("STOP");
     }
     try (HttpConnection writer = pair.writer().connect()) {
-      IngestedPeople.ingest(writer, collection, turn * documents, (turn + 1) * documents);
+      IngestedPeople.ingest(writer, collection, first, first + count);
     }
-    sums.senderMicros -= pair.writer().workMicros();
-    sums.receiverMicros -= pair.receiver().workMicros();
-    sums.nanos -= System.nanoTime();
+    long senderMicros = pair.writer().workMicros();
+    long receiverMicros = pair.receiver().workMicros();
+    long begin = System.nanoTime();
     if (isOutage) {
       pair.receiver().signal("CONT");
     } else {
       pair.replicate(collection);
     }
-    if (Replicating.await(pair.receiver(), collection, documents) < documents) {
+    if (Replicating.await(pair.receiver(), collection, count) < count) {
       throw new IOException("not all documents have arrived");
     }
-    sums.nanos += System.nanoTime();
-    sums.senderMicros += pair.writer().workMicros();
-    sums.receiverMicros += pair.receiver().workMicros();
+    String result =
+        String.format(
+            Locale.ROOT,
+            "%,.0f documents per second; µs of CPU time: sender %.1f, receiver %.1f",
+            count * 1e9 / (double) (System.nanoTime() - begin),
+            (double) (pair.writer().workMicros() - senderMicros) / count,
+            (double) (pair.receiver().workMicros() - receiverMicros) / count);
+    pair.stopReplicating(collection);
+    return result;
   }
 }

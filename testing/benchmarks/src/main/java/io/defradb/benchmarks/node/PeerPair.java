@@ -78,13 +78,22 @@ final class PeerPair implements AutoCloseable {
 
   /** Configures the writer to replicate the collection to the receiver. */
   void replicate(String collection) throws IOException {
+    changeReplicator("POST", collection);
+  }
+
+  /** Ends the replication of the collection. */
+  void stopReplicating(String collection) throws IOException {
+    changeReplicator("DELETE", collection);
+  }
+
+  private void changeReplicator(String method, String collection) throws IOException {
     String info;
     try (HttpConnection connection = receiver.connect()) {
       info = connection.request("GET", "/p2p/info", "");
     }
     try (HttpConnection connection = writer.connect()) {
       connection.request(
-          "POST",
+          method,
           "/p2p/replicators",
           "{\"Info\":" + info + ",\"Collections\":[\"" + collection + "\"]}");
     }

@@ -46,6 +46,7 @@ final class BatchReader {
   private final DocumentMatcher matcher;
   private final FlowPacer pacer;
   private final ForgottenDocuments forgotten;
+  private final LogReplay replay;
 
   /** The collections whose last batch had existing documents, so that the log comes next. */
   private final Set<String> logNext = new HashSet<>();
@@ -78,6 +79,7 @@ final class BatchReader {
     this.pacer = target.pacer();
     this.recipient = new PushRecipient(database, target.views(), peer, replicators);
     this.forgotten = new ForgottenDocuments(database, peer, target);
+    this.replay = new LogReplay(peer);
     this.matcher = new DocumentMatcher(filterCompiler);
   }
 
@@ -109,7 +111,10 @@ final class BatchReader {
   @Nullable PushBatch next(
       ReplicatorState state, ReplicatorState stored, Consumer<Duration> onLimited) {
     try (Transaction transaction = database.beginSynced()) {
-      PushBatch batch = null;
+      PushBatch batch = target.takesBatches(peer) ? replay.next(state, transaction) : null;
+      if (batch != null) {
+        return batch;
+      }
       for (FlowGroup group : pacer.groups(peer, state.flows(), transaction.catalog(), turn++)) {
         if (group.isLimited() && isBeingPushed(group, state, stored)) {
           continue; // its bytes are known when the peer has fetched everything

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The changes in the next part of the log that a replicator has to push for a group of flows. */
 final class LogSegment {
-  private static final int ENTRIES_MAX = 1024;
+  static final int ENTRIES_MAX = 1024;
 
   /** The documents with changes that did not come from the peer. */
   final Map<DocId, LogChanges> documents = new LinkedHashMap<>();

@@ -223,6 +223,33 @@ record ReplicatorState(
     return withFilters(tested).withBackfill(rest);
   }
 
+  /**
+   * Returns the state that pushes the whole log instead of the existing documents.
+   *
+   * @param before the state in which this was decided. Nothing changes if it selects other
+   *     documents
+   */
+  ReplicatorState rewound(ReplicatorState before) {
+    if (!collectionIds.equals(before.collectionIds)
+        || !backfill.equals(before.backfill)
+        || !filters.equals(before.filters)
+        || !docIds.isEmpty()) {
+      return this;
+    }
+    return new ReplicatorState(
+        addresses,
+        collectionIds,
+        docIds,
+        isActive,
+        since,
+        0,
+        new TreeMap<>(),
+        isTrusted,
+        reader,
+        filters,
+        new TreeMap<>());
+  }
+
   ReplicatorState withFilters(SortedMap<String, CollectionFilter> newFilters) {
     return new ReplicatorState(
         addresses,
