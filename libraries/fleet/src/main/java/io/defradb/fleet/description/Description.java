@@ -1,5 +1,6 @@
 package io.defradb.fleet.description;
 
+import io.defradb.cache.LruMap;
 import io.defradb.error.DefraException;
 import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.multiformats.Bytes;
@@ -24,6 +25,8 @@ public final class Description {
   private static final Access EVERYTHING =
       new Access(ALL, ALL, ALL, true, Pacing.NONE, Pacing.NONE);
 
+  private static final int ACCESSES_MAX = 16_384;
+
   private final long number;
   private final Layout layout;
   private final Definitions definitions;
@@ -34,6 +37,10 @@ public final class Description {
 
   /** The flows by role and collection. */
   private final Map<List<String>, List<Flow>> flows;
+
+  /** The results of {@link #access}, which a hub needs several times for each commit. */
+  private final Map<List<Object>, Access> accesses =
+      Collections.synchronizedMap(new LruMap<>(ACCESSES_MAX));
 
   /** Creates a description. Throws TOO_LARGE if members could not decode it. */
   public Description(long number, Layout layout, Definitions definitions) {
@@ -146,6 +153,13 @@ public final class Description {
     if (role.equals(Hub.ROLE)) {
       return collections.contains(collectionName) ? EVERYTHING : Access.NONE;
     }
+    return accesses.computeIfAbsent(
+        List.of(role, memberName, Map.copyOf(labels), collectionName),
+        key -> deriveAccess(role, memberName, labels, collectionName));
+  }
+
+  private Access deriveAccess(
+      String role, String memberName, Map<String, String> labels, String collectionName) {
     Role rights = layout.roles().get(role);
     if (rights == null) {
       return Access.NONE;

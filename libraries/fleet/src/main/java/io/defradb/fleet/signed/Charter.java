@@ -53,7 +53,12 @@ public record Charter(
   }
 
   public Optional<CharterHub> hub(PeerId peer) {
-    return hubs.stream().filter(hub -> hub.peer.equals(peer)).findFirst();
+    for (CharterHub hub : hubs) {
+      if (hub.peer.equals(peer)) {
+        return Optional.of(hub);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns whether a hub of this charter has signed a record. */

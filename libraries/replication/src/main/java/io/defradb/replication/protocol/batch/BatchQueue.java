@@ -64,6 +64,9 @@ final class BatchQueue {
   private int streams;
   private boolean isGathering;
 
+  /** Completes when the merged batches have waited long enough for each other. */
+  private CompletableFuture<Void> gathered = CompletableFuture.completedFuture(null);
+
   /** The batches of one stream. Guarded by the queue. */
   static final class Source {
     private final PeerId peer;
@@ -109,13 +112,29 @@ final class BatchQueue {
       source.waiting.add(batch);
       if (running == 0 && !isGathering && streams >= STREAMS_PER_MILLISECOND) {
         isGathering = true;
-        source.loop.schedule(
-            Duration.ofMillis(Math.min(GATHERING_MILLIS_MAX, streams / STREAMS_PER_MILLISECOND)),
-            this::startGathered);
+        source.loop.schedule(gatheringTime(), this::startGathered);
       }
     }
     startNext();
-    return batch.response.thenCompose(response -> whenSynced.get().thenApply(synced -> response));
+    return batch.response.thenCompose(
+        response ->
+            whenGathered(source.loop)
+                .thenCompose(all -> whenSynced.get())
+                .thenApply(synced -> response));
+  }
+
+  private synchronized Duration gatheringTime() {
+    return Duration.ofMillis(Math.min(GATHERING_MILLIS_MAX, streams / STREAMS_PER_MILLISECOND));
+  }
+
+  /** Without this wait, a fast disk would be synced for every second or third merge. */
+  private synchronized CompletableFuture<Void> whenGathered(EventLoop loop) {
+    if (gathered.isDone() && streams >= STREAMS_PER_MILLISECOND) {
+      var next = new CompletableFuture<Void>();
+      loop.schedule(gatheringTime(), () -> next.complete(null));
+      gathered = next;
+    }
+    return gathered;
   }
 
   /** Forgets the batches of a stream that have not started. */
