@@ -16,7 +16,8 @@ import java.util.function.BiPredicate;
  * many threads.
  */
 public final class SignatureCheck {
-  private static final int SIGNERS_MAX = 1024;
+  /** Twice the connections of a hub, each of whose devices signs with its own key. */
+  private static final int SIGNERS_MAX = 8192;
 
   private final Map<SignerName, KnownSigner> identities = new ConcurrentHashMap<>();
 

@@ -2,7 +2,7 @@ package io.defradb.fleet.rights;
 
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
-import io.defradb.fleet.rights.FleetSharing.Pair;
+import io.defradb.fleet.rights.Pairs.Pair;
 import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;

@@ -10,6 +10,7 @@ import io.defradb.fleet.description.Flow;
 import io.defradb.fleet.hub.HistoryRecorder;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.hub.Registry;
+import io.defradb.fleet.rights.Pairs.Pair;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetRecords;
 import io.defradb.fleet.state.FleetState;
@@ -41,24 +42,8 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   private final Registry registry;
   private final HistoryRecorder histories;
   private final PeerRules rules;
+  private final Pairs pairs = new Pairs();
   private volatile boolean isJoining;
-
-  /** This node and a peer of the same hub group, under one description. */
-  record Pair(FleetState state, Description description, Member self, Member peer) {
-    boolean isHub(Member member) {
-      return state.isHub(member.peer());
-    }
-
-    boolean isDescribed(CollectionVersion collection) {
-      return description.collections().contains(collection.name());
-    }
-
-    Access access(Member member, CollectionVersion collection) {
-      return member.role().isEmpty()
-          ? Access.NONE
-          : description.access(member.role(), member.name(), member.labels(), collection.name());
-    }
-  }
 
   public FleetSharing(
       FleetRecords records,
@@ -84,19 +69,9 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
 
   Optional<Pair> pair(PeerId id) {
     FleetState state = records.state().orElse(null);
-    if (state == null) {
-      return Optional.empty();
-    }
-    Description description = state.description().orElse(null);
-    Member self = state.member().orElse(null);
-    Member peer = directory.find(state, id).orElse(null);
-    if (description == null || self == null || peer == null) {
-      return Optional.empty();
-    }
-    Optional<String> group = state.group(self);
-    return state.listed(id).isPresent() || (group.isPresent() && group.equals(state.group(peer)))
-        ? Optional.of(new Pair(state, description, self, peer))
-        : Optional.empty();
+    return state == null
+        ? Optional.empty()
+        : directory.find(state, id).flatMap(peer -> pairs.of(state, peer));
   }
 
   @Override
@@ -108,13 +83,13 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   }
 
   private static Optional<String> sentFilter(Pair pair, CollectionVersion collection) {
-    if (pair.isHub(pair.self)) {
-      return pair.isHub(pair.peer)
+    if (pair.isHub(pair.self())) {
+      return pair.isHub(pair.peer())
           ? Optional.of(UNFILTERED)
-          : pair.access(pair.peer, collection).readable();
+          : pair.access(pair.peer(), collection).readable();
     }
-    Access own = pair.access(pair.self, collection);
-    if (pair.isHub(pair.peer)) {
+    Access own = pair.access(pair.self(), collection);
+    if (pair.isHub(pair.peer())) {
       return own.up();
     }
     // A document outside this device's own flows is local, and no other device gets it.
@@ -122,7 +97,7 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
     own.up().ifPresent(flows::add);
     own.readable().ifPresent(flows::add);
     Optional<String> shared = Description.union(flows);
-    return pair.access(pair.peer, collection)
+    return pair.access(pair.peer(), collection)
         .readable()
         .flatMap(readable -> shared.map(filter -> both(readable, filter)));
   }
@@ -136,12 +111,12 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
 
   @Override
   public boolean sharesRights(PeerId peer) {
-    return pair(peer).filter(pair -> pair.state.listed(peer).isEmpty()).isPresent();
+    return pair(peer).filter(pair -> pair.state().listed(peer).isEmpty()).isPresent();
   }
 
   @Override
   public boolean isAuthority(PeerId peer) {
-    return pair(peer).filter(pair -> pair.isHub(pair.peer)).isPresent();
+    return pair(peer).filter(pair -> pair.isHub(pair.peer())).isPresent();
   }
 
   @Override
@@ -262,7 +237,7 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
 
   @Override
   public Optional<String> memberDid(PeerId peer) {
-    return pair(peer).map(pair -> pair.peer.did()).filter(did -> !did.isEmpty());
+    return pair(peer).map(pair -> pair.peer().did()).filter(did -> !did.isEmpty());
   }
 
   @Override
@@ -282,11 +257,11 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
     return pair(peer)
         .filter(
             pair ->
-                pair.isHub(pair.self)
-                    && !pair.isHub(pair.peer)
-                    && pair.state.listed(peer).isEmpty())
+                pair.isHub(pair.self())
+                    && !pair.isHub(pair.peer())
+                    && pair.state().listed(peer).isEmpty())
         .stream()
-        .flatMap(pair -> directory.predecessors(pair.state, pair.peer))
+        .flatMap(pair -> directory.predecessors(pair.state(), pair.peer()))
         .map(it -> new Predecessor(it.peer(), it.did()))
         .toList();
   }
@@ -294,7 +269,8 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   @Override
   public boolean evicts(PeerId peer, String collectionName) {
     return pair(peer).stream()
-        .flatMap(pair -> pair.description.retention(pair.peer.role(), pair.peer.labels()).stream())
+        .flatMap(
+            pair -> pair.description().retention(pair.peer().role(), pair.peer().labels()).stream())
         .anyMatch(
             rule ->
                 rule.collection().equals(collectionName)
@@ -322,12 +298,12 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   }
 
   private static Pacing pacing(Pair pair, CollectionVersion collection) {
-    if (pair.isHub(pair.self) == pair.isHub(pair.peer)) {
+    if (pair.isHub(pair.self()) == pair.isHub(pair.peer())) {
       return Pacing.NONE;
     }
-    return pair.isHub(pair.self)
-        ? pair.access(pair.peer, collection).downPacing()
-        : pair.access(pair.self, collection).upPacing();
+    return pair.isHub(pair.self())
+        ? pair.access(pair.peer(), collection).downPacing()
+        : pair.access(pair.self(), collection).upPacing();
   }
 
   @Override
@@ -338,15 +314,15 @@ public final class FleetSharing implements Sharing, FlowSettings, Members {
   @Override
   public Optional<Flow> flow(PeerId peer, CollectionVersion collection) {
     return pair(peer)
-        .filter(pair -> pair.isDescribed(collection) && pair.isHub(pair.peer))
+        .filter(pair -> pair.isDescribed(collection) && pair.isHub(pair.peer()))
         .flatMap(pair -> flow(pair, collection));
   }
 
   private static Optional<Flow> flow(Pair pair, CollectionVersion collection) {
-    if (pair.isHub(pair.self)) {
+    if (pair.isHub(pair.self())) {
       return Optional.of(new Flow(UNFILTERED, UNFILTERED, false));
     }
-    Access own = pair.access(pair.self, collection);
+    Access own = pair.access(pair.self(), collection);
     return Optional.of(new Flow(own.up().orElse(""), own.down().orElse(""), true));
   }
 
