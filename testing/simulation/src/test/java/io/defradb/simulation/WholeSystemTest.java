@@ -137,6 +137,18 @@ class WholeSystemTest {
 
   @Test
   @Tag("long")
+  void givenTwoSnapshotsThatEndInOtherPartitions_whenTheLaterIsReadFirst_thenItStillSweeps() {
+    Simulation.Result result =
+        Simulation.run(
+            20270371,
+            Catalog.parse(
+                "source,forgetting_hubs,writes,keys,new_key,counters,several_hubs,new_fields,sink,kills,repeated_commits,power_cuts,lake,source_filter,hub_switches,more_partitions,truncations,lost_tails"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  @Tag("long")
   void givenHubsThatForget_whenAnOldCommitIsRepeatedDuringAReturn_thenNoOlderStateStays() {
     Simulation.Result result =
         Simulation.run(

@@ -37,8 +37,19 @@ public final class Batch {
   private boolean isForced;
   private long bytes;
 
-  /** Identifies the changes that replace each other. Only a write has a feed. */
-  private record Key(String docId, @Nullable String feed) {}
+  /**
+   * Identifies the changes that replace each other.
+   *
+   * @param origin the feed of a write, or the snapshot of an end marker
+   */
+  private record Key(String docId, @Nullable String origin) {
+    static Key of(Change change) {
+      if (change instanceof Change.SnapshotEnd end) {
+        return new Key(end.docId(), end.coverage().id());
+      }
+      return new Key(change.docId(), change instanceof Change.Write write ? write.feed() : null);
+    }
+  }
 
   /** Begins a partition at the table's offset. */
   public void open(int partition, long offset) {
@@ -119,7 +130,7 @@ public final class Batch {
         spans.merge(write.feed(), FeedSpan.of(write), FeedSpan::plus);
       }
     }
-    var key = new Key(change.docId(), change instanceof Change.Write write ? write.feed() : null);
+    Key key = Key.of(change);
     Change earlier = changes.get(key);
     if (earlier instanceof Change.Write kept
         && change instanceof Change.Write repeated

@@ -153,9 +153,8 @@ record Position(
 
   Position afterSweep(SnapshotCoverage snapshot) {
     List<SnapshotCoverage> latest = new ArrayList<>(swept);
-    latest.removeIf(it -> it.shard() == snapshot.shard());
-    latest.add(snapshot);
-    return with(next -> next.swept = latest);
+    latest.removeIf(it -> it.shard() == snapshot.shard() && !it.feed().equals(snapshot.feed()));
+    return with(next -> next.swept = snapshot.addTo(latest));
   }
 
   /** Returns whether a repeated event is older than a snapshot that has swept its shard. */

@@ -98,16 +98,14 @@ final class Upsert {
     List<Change.Write> writes = new ArrayList<>();
     // Only its marker shows a feed that has no documents.
     List<Change.Write> withMarkers = new ArrayList<>();
-    List<SnapshotCoverage> sweeps = new ArrayList<>(before.sweeps());
+    List<SnapshotCoverage> sweeps = before.sweeps();
     for (Change change : batch.changes()) {
       if (change.offset() >= before.next(change.partition()) && !erased.contains(change.docId())) {
         if (change instanceof Change.Write write) {
           writes.add(write);
           withMarkers.add(write);
         } else if (change instanceof Change.SnapshotEnd end) {
-          SnapshotCoverage next = end.coverage();
-          sweeps.removeIf(next::supersedes);
-          sweeps.add(next);
+          sweeps = end.coverage().addTo(sweeps);
           withMarkers.add(end.asEvent());
         } else {
           erasing.add(change.docId());

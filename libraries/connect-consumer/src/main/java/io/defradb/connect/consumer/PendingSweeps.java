@@ -1,6 +1,5 @@
 package io.defradb.connect.consumer;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +27,7 @@ public record PendingSweeps(
       latest.put(next.shard(), next);
       return new PendingSweeps(ended, latest, lossMillis);
     }
-    List<SnapshotCoverage> all = new ArrayList<>(ended);
-    all.removeIf(next::supersedes);
-    all.add(next);
-    return new PendingSweeps(all, begun, lossMillis);
+    return new PendingSweeps(next.addTo(ended), begun, lossMillis);
   }
 
   /** Notes that the writer may lack records that were sent up to a time. */

@@ -1,8 +1,10 @@
 package io.defradb.connect.consumer;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -83,9 +85,22 @@ public record SnapshotCoverage(
     return rowFeed.equals(feed) ? rowSeq < seq : formerFeeds.contains(rowFeed);
   }
 
-  /** Returns whether the sweep of this snapshot makes that of an earlier one unnecessary. */
-  public boolean supersedes(SnapshotCoverage earlier) {
-    return shard == earlier.shard && feed.equals(earlier.feed);
+  /** Returns whether the sweep of this snapshot makes that of another snapshot unnecessary. */
+  public boolean supersedes(SnapshotCoverage other) {
+    return shard == other.shard && feed.equals(other.feed) && seq >= other.seq;
+  }
+
+  /**
+   * Returns the pending sweeps after this snapshot's end. In a topic that has got further
+   * partitions, the end of a later snapshot can be read first.
+   */
+  public List<SnapshotCoverage> addTo(List<SnapshotCoverage> pending) {
+    List<SnapshotCoverage> all = new ArrayList<>(pending);
+    all.removeIf(this::supersedes);
+    if (all.stream().noneMatch(other -> other.supersedes(this))) {
+      all.add(this);
+    }
+    return all;
   }
 
   /** Returns whether a document belongs to the snapshot's shard. */

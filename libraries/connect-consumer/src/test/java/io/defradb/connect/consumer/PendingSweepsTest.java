@@ -1,0 +1,28 @@
+package io.defradb.connect.consumer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class PendingSweepsTest {
+  private static SnapshotMarker end(String feed, long seq) {
+    return new SnapshotMarker(true, new SnapshotCoverage(feed, seq, 0, 1, Set.of(), true, true, 1));
+  }
+
+  @Test
+  void givenTwoEndsOfAFeed_whenReadInEitherOrder_thenTheLaterSnapshotIsPending() {
+    SnapshotMarker earlier = end("a", 68);
+    SnapshotMarker later = end("a", 84);
+
+    assertThat(PendingSweeps.NONE.after(earlier).after(later).ended())
+        .containsExactly(later.snapshot());
+    assertThat(PendingSweeps.NONE.after(later).after(earlier).ended())
+        .containsExactly(later.snapshot());
+  }
+
+  @Test
+  void givenTheEndsOfTwoFeeds_thenBothSnapshotsArePending() {
+    assertThat(PendingSweeps.NONE.after(end("a", 84)).after(end("b", 68)).ended()).hasSize(2);
+  }
+}
