@@ -89,6 +89,22 @@ class SweepTest extends LakeFixture {
   }
 
   @Test
+  void givenTheEndOfAnotherGroupInTheSameBatch_thenTheFirstSnapshotStillSweeps() throws Exception {
+    readRest();
+    topic.endSnapshot(COMPLETE);
+    topic.feed = "south";
+    topic.endSnapshot("shard=0/1 continues= complete=true");
+    topic.partitions.stream()
+        .flatMap(List::stream)
+        .filter(record -> record.value() == null)
+        .forEach(marker -> marker.headers().addBoolean("defradb.partial", true));
+
+    write(0, 1);
+
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Bob 1", "c Cid 1");
+  }
+
+  @Test
   void givenASnapshotOfTheSameFeed_thenOnlyTheRowsThatItHasNotRenewedGo() throws Exception {
     readRest();
     write(0, 1);
