@@ -85,7 +85,6 @@ final class Confirmations {
             isHub && progress.countUnconfirmed() == 0
                 ? LogPosition.after(seq, transaction.log())
                 : Bytes.EMPTY;
-        List<String> covered = covered(transaction, filters);
         boolean asksForCopies = !isHub && plan.get().hubs().size() > 1;
         scope.after(
             client.check(
@@ -93,20 +92,7 @@ final class Confirmations {
                     ? new PullRequest.Check(
                         last.position(), List.of(), List.copyOf(filters.keySet()))
                     : PullRequest.Check.EMPTY),
-            result -> {
-              if (services
-                  .database()
-                  .read(it -> new PushProgress(it, hub).filters())
-                  .equals(filters)) {
-                HubRecord.load(records, hub)
-                    .withConfirmed(result.position(), seq)
-                    .store(records, hub);
-                storeCopies(result, last.confirmed());
-                if (!checkpoint.isEmpty()) {
-                  Checkpoints.add(services.database(), hub, covered, checkpoint, result);
-                }
-              }
-            });
+            result -> store(result, filters, last.confirmed(), seq, checkpoint));
       }
       isFirst = false;
       return progress.isBehind()
@@ -115,13 +101,22 @@ final class Confirmations {
     }
   }
 
-  /** Returns the whole collections without a policy. Rights reach a hub apart from the commits. */
-  private static List<String> covered(Transaction transaction, Map<String, String> filters) {
+  /** Stores a confirmation up to {@code seq}, unless the filters have changed meanwhile. */
+  private void store(
+      CheckResult result, Map<String, String> filters, long previous, long seq, Bytes checkpoint) {
+    if (services.database().read(it -> new PushProgress(it, hub).filters()).equals(filters)) {
+      HubRecord.load(records, hub).withConfirmed(result.position(), seq).store(records, hub);
+      storeCopies(result, previous);
+      if (!checkpoint.isEmpty()) {
+        Checkpoints.add(services.database(), hub, covered(filters), checkpoint, result);
+      }
+    }
+  }
+
+  /** Returns the collections that are pushed without a filter. */
+  private static List<String> covered(Map<String, String> filters) {
     return filters.keySet().stream()
         .filter(id -> Sharing.UNFILTERED.equals(filters.get(id)))
-        .filter(
-            id ->
-                transaction.catalog().activeById(id).filter(it -> it.policy() == null).isPresent())
         .toList();
   }
 

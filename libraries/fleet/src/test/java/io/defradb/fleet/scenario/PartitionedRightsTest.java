@@ -1,5 +1,6 @@
 package io.defradb.fleet.scenario;
 
+import static io.defradb.replication.testing.SimulatedStaff.OWNER;
 import static io.defradb.replication.testing.SimulatedStaff.SDL;
 import static io.defradb.replication.testing.SimulatedStaff.create;
 import static io.defradb.replication.testing.SimulatedStaff.grant;
@@ -10,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
 import io.defradb.acp.StaffPolicy;
+import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
@@ -24,6 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A hub finds the rights for a device by its partition, and misses none. */
 @Tag("slow")
 class PartitionedRightsTest {
+  private static final int HISTORY = 400;
+
+  /** Both sides list the owner of each document. Naming its commit would add 160 bytes. */
+  private static final int RIGHTS_BYTES = 230;
+
   private static final String YAML =
       "name: firm\nhubs: [{name: hub-a}, {name: hub-b}]\nschema: |\n "
           + SDL.replace("POLICY", "staff")
@@ -79,6 +86,35 @@ class PartitionedRightsTest {
               fleet.run(Duration.ofSeconds(30));
               device.stop();
             });
+  }
+
+  @Test
+  void givenAHistory_whenADeviceSwitchesHubs_thenOnlyRightsAreListedAndARevocationArrives() {
+    SimulatedMember second = fleet.joinHub("hub-b");
+    fleet.network.part("ann", "hub-b");
+    SimulatedMember device = join("Ann");
+    DocId docId = share("Ann");
+    for (int i = 0; i < HISTORY; i++) {
+      device
+          .replica()
+          .create(
+              OWNER, "Employee", "{\"name\":\"Ann\",\"grade\":" + i + "}", EncryptionChoice.NONE);
+      if (i >= HISTORY - 9) { // a device stores its positions several times per hour
+        fleet.run(Duration.ofMinutes(5));
+      }
+    }
+    fleet.hub.kill();
+    revoke(second, docId, "colleague", bob);
+    assertThat(bobReads(device, docId)).isTrue();
+    long before = device.host().traffic().sentBytes() + device.host().traffic().receivedBytes();
+
+    fleet.network.join("ann", "hub-b");
+    fleet.await("Bob no longer reads on the device", () -> !bobReads(device, docId));
+    fleet.run(Duration.ofSeconds(10));
+
+    assertThat(
+            device.host().traffic().sentBytes() + device.host().traffic().receivedBytes() - before)
+        .isLessThan(HISTORY * RIGHTS_BYTES);
   }
 
   @ParameterizedTest
