@@ -3,6 +3,7 @@ package io.defradb.db.retention;
 import io.defradb.db.Transaction;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.retention.policy.SizeLimit;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Snapshot;
 import java.util.Collections;
@@ -17,9 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
  * estimates by an occasional scan. For one thread, except {@link #get} and {@link #invalidate}.
  */
 final class CollectionSizes {
-  /** A size includes room for the removed entries that wait for a compaction. */
-  private static final double RESERVE = 1.25;
-
   /** The pause between scans grows with the store, so that they take a small share of the time. */
   private static final long SCANNED_PER_ROUND = 2_000_000 / Retention.ROUNDS_PER_SECOND;
 
@@ -47,7 +45,7 @@ final class CollectionSizes {
 
   /** Returns the size that is compared with a limit. */
   static long withReserve(long bytes) {
-    return (long) (bytes * RESERVE);
+    return (long) (bytes * SizeLimit.RESERVE);
   }
 
   long get(CollectionVersion collection) {

@@ -1,6 +1,7 @@
 package io.defradb.db.retention;
 
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.policy.SizeLimit;
 
 /** A reason to examine documents. Each rule of a collection has its own pass through the log. */
 enum Rule {
@@ -25,7 +26,6 @@ enum Rule {
   /** A collection stays above this share of its limit only if nothing can be evicted. */
   static final double STUCK_FROM = 0.85;
 
-  private static final double EVICTING_FROM = 0.8;
   private static final double DROPPING_FROM = 0.9;
   private static final double STEP = 0.05;
 
@@ -37,7 +37,7 @@ enum Rule {
     long max = policy.maxBytes();
     return switch (this) {
       case AGE -> policy.evictAfter() != null || (max == 0 && policy.evicts()) ? Long.MAX_VALUE : 0;
-      case SIZE -> above(EVICTING_FROM, max, sizeBytes);
+      case SIZE -> above(SizeLimit.EVICTING_FROM, max, sizeBytes);
       case DROP ->
           policy.options().contains(RetentionPolicy.Option.DROP_UNCONFIRMED)
               ? above(DROPPING_FROM, max, sizeBytes)

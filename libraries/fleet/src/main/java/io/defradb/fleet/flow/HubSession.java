@@ -1,6 +1,10 @@
 package io.defradb.fleet.flow;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.db.retention.policy.Forgotten;
+import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.SizeLimit;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -9,12 +13,14 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.changes.PullRequest;
+import io.defradb.replication.gate.changes.Room;
 import io.defradb.replication.job.follow.FollowedCollection;
 import io.defradb.replication.job.follow.FollowerListener;
 import io.defradb.replication.job.follow.LogFollower;
 import io.defradb.replication.job.follow.PeerProblems;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.TaskScope;
+import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -199,6 +205,28 @@ final class HubSession implements FollowerListener {
       }
     }
     return collections;
+  }
+
+  /**
+   * A device begins with the documents that its retention rule would keep. Only a type that it also
+   * sends counts as outdated by its age, because a hub's old settings still apply.
+   */
+  @Override
+  public Room room(CollectionVersion collection) {
+    FlowPlan plan = context.plan().get();
+    try (Transaction transaction = context.services().database().begin(true)) {
+      RetentionPolicy policy = new RetentionRecords(transaction, collection).policy();
+      if (plan.linksAll()
+          || !plan.pulled().containsKey(collection.name())
+          || policy == null
+          || !policy.filter().isEmpty()
+          || new Forgotten(transaction, collection).hasEvicted()) {
+        return Room.UNLIMITED;
+      }
+      Duration age = plan.pushed().containsKey(collection.name()) ? policy.evictAfter() : null;
+      return new Room(
+          SizeLimit.usable(policy.maxBytes()), age == null ? 0 : Math.max(1, age.toSeconds()));
+    }
   }
 
   @Override

@@ -2,15 +2,14 @@ package io.defradb.fleet.scenario;
 
 import static io.defradb.fleet.scenario.SiteReadings.NORTH;
 import static io.defradb.fleet.scenario.SiteReadings.count;
+import static io.defradb.fleet.scenario.SiteReadings.created;
 import static io.defradb.fleet.scenario.SiteReadings.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -124,13 +123,6 @@ class HubSwitchTest {
     fleet.network.join("north", "hub-c");
 
     assertThat(switchTo(third)).isLessThan(SWITCH_BYTES_MAX);
-  }
-
-  private static List<DocId> created(SimulatedMember hub) {
-    return hub.replica().log(0).stream()
-        .filter(entry -> entry.op() == LogEntry.Op.CREATE)
-        .map(LogEntry::docId)
-        .toList();
   }
 
   @Test

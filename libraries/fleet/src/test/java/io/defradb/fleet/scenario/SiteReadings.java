@@ -1,7 +1,10 @@
 package io.defradb.fleet.scenario;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.log.LogEntry;
+import io.defradb.document.DocId;
 import io.defradb.fleet.testing.SimulatedMember;
+import java.util.List;
 import java.util.Map;
 
 /** Describes a fleet with two hubs, whose devices exchange the readings of their sites. */
@@ -24,6 +27,13 @@ final class SiteReadings {
             "Reading",
             "{\"site\":\"%s\",\"value\":%d}".formatted(site, value),
             EncryptionChoice.NONE);
+  }
+
+  static List<DocId> created(SimulatedMember node) {
+    return node.replica().log(0).stream()
+        .filter(entry -> entry.op() == LogEntry.Op.CREATE)
+        .map(LogEntry::docId)
+        .toList();
   }
 
   static int count(SimulatedMember node) {

@@ -143,7 +143,12 @@ final class PushingServices implements AutoCloseable {
     logGrowth = context.events().subscribe(advanced -> memberWrites.request());
     changes =
         new ChangeReader(
-            host, transport.gate, transport.pacer, context.events(), context.scheduler());
+            host,
+            transport.gate,
+            transport.pacer,
+            context.events(),
+            context.scheduler(),
+            context.clock());
     retention = context.served().retention();
     audit = new KeeperAudit(host, database, context.scheduler(), context.clock());
     host.listen(audit);

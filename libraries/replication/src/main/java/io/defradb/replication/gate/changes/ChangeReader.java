@@ -13,6 +13,7 @@ import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schedule.Workers;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -38,11 +39,17 @@ public final class ChangeReader implements AutoCloseable {
   private final LogWaits waits;
   private final Executor workers;
 
-  public ChangeReader(Host host, Gate gate, FlowPacer pacer, EventBus events, Scheduler scheduler) {
+  public ChangeReader(
+      Host host,
+      Gate gate,
+      FlowPacer pacer,
+      EventBus events,
+      Scheduler scheduler,
+      InstantSource clock) {
     this.loop = host.loop();
     byte[] start = Bytes.utf8(host.id() + " " + loop.nanoTime()).toArray();
     Bytes instance = Bytes.wrap(Arrays.copyOf(Sha256.hash(start), Long.BYTES));
-    this.reader = new PageReader(gate.database(), gate.views(), pacer, instance);
+    this.reader = new PageReader(gate.database(), gate.views(), pacer, clock, instance);
     this.waits = new LogWaits(scheduler, events, new WaitScan(reader));
     this.workers = scheduler.workers();
     host.listen(waits);

@@ -10,9 +10,12 @@ import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.gate.digest.HeadSelection;
 import io.defradb.replication.gate.scope.Scope;
 import io.defradb.schema.CollectionVersion;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +38,12 @@ final class ListedCollection {
   private final List<Slice> slices;
   private final Map<DocId, ChainHeads> matching = new LinkedHashMap<>();
   private final Map<DocId, ChainHeads> others = new LinkedHashMap<>();
+  private final Room room;
   private @Nullable DocId unexamined;
+  private @Nullable Cid since;
 
   /** Creates an empty list of the documents that match all {@code filters}. */
-  ListedCollection(PeerView view, CollectionVersion collection, List<Scope> filters) {
+  ListedCollection(PeerView view, CollectionVersion collection, List<Scope> filters, Room room) {
     HeadSelection listing = view.listing(collection, false);
     this.transaction = view.transaction();
     this.collection = collection;
@@ -47,6 +52,7 @@ final class ListedCollection {
     this.mayKnowRemoved = docId -> view.mayKnowRemoved(collection, docId);
     this.isOfPeer = view::hasDelivered;
     this.filters = filters;
+    this.room = room;
     this.slices = view.slices(collection, filters);
   }
 
@@ -57,6 +63,39 @@ final class ListedCollection {
   /** Returns the description of the entries for which a request waits. */
   Poll.Followed followed() {
     return new Poll.Followed(collection, slices, filters.stream().map(Scope::filter).toList());
+  }
+
+  /** Begins a new list: with the existing documents, or in the log for a client that evicts. */
+  PullPosition.Progress begin(Instant now) {
+    Optional<LogWindow> recent =
+        room.equals(Room.UNLIMITED)
+            ? Optional.empty()
+            : LogWindow.of(sample(), room, transaction, now);
+    since = recent.map(LogWindow::since).orElse(null);
+    return recent
+        .map(it -> new PullPosition.Progress(it.seq(), null))
+        .orElseGet(() -> PullPosition.Progress.beforeExisting(transaction.log().newestSeq()));
+  }
+
+  /** DocIDs are hashes, so the first documents are a random sample. */
+  private LogWindow.Sample sample() {
+    List<DocId> first = new ArrayList<>();
+    transaction
+        .slices()
+        .scanHeads(
+            collection,
+            slices,
+            ChainHeads.COLLECTION,
+            null,
+            (docId, heads) -> first.add(docId) && first.size() < PageBudget.EXAMINATIONS_MAX);
+    return new LogWindow.Sample(
+        first.stream()
+            .filter(docId -> isVisible.test(docId) && matches(docId))
+            .flatMap(docId -> transaction.commits().tip(collection, docId).stream())
+            .toList(),
+        first.size() < PageBudget.EXAMINATIONS_MAX
+            ? 1
+            : 1 / ChainHeads.shareUpTo(first.get(first.size() - 1)));
   }
 
   /**
@@ -122,7 +161,7 @@ final class ListedCollection {
 
   PullPage.Part toPart(boolean isAccepted) {
     return new PullPage.Part(
-        isAccepted, true, "", List.copyOf(matching.values()), List.copyOf(others.values()));
+        isAccepted, true, "", List.copyOf(matching.values()), List.copyOf(others.values()), since);
   }
 
   /** Adds the commits of a branchable collection itself, which name all its documents. */

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param client {@code null} if the client has requested all entries
  */
 record OwnCommits(@Nullable Origin client) {
+  static final OwnCommits NONE = new OwnCommits(null);
+
   /**
    * Returns whether the client has sent the commit, and no earlier entry is concurrent with it.
    * Otherwise the commit may have brought the document into the client's filter, together with a

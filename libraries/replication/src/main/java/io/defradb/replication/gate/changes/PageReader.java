@@ -11,6 +11,7 @@ import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.pacing.FlowGroup;
 import io.defradb.replication.gate.pacing.FlowPacer;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,8 @@ import java.util.Map;
  *
  * @param instance differs for each run of each node
  */
-record PageReader(Database database, Views views, FlowPacer pacer, Bytes instance) {
+record PageReader(
+    Database database, Views views, FlowPacer pacer, InstantSource clock, Bytes instance) {
   /**
    * A page that was read.
    *
@@ -57,10 +59,13 @@ record PageReader(Database database, Views views, FlowPacer pacer, Bytes instanc
               .map(PullRequest.Selection::collectionId)
               .distinct()
               .toList();
-      PageStart start = PageStart.of(transaction, selection, ids, after, request.elsewhere());
+      PageStart start =
+          PageStart.of(transaction, selection, ids, after, request.elsewhere(), clock.instant());
       Map<String, PullPosition.Progress> progress = new LinkedHashMap<>();
       ids.forEach(id -> progress.put(id, start.progress().get(progress.size())));
-      var plan = new PagePlan(transaction, selection, progress, omitted);
+      boolean isResumed = start.kind() == PullPage.Start.RESUMED;
+      var plan =
+          new PagePlan(transaction, selection, progress, isResumed ? omitted : OwnCommits.NONE);
       for (FlowGroup group : pacer.groups(peer, ids, transaction.catalog(), after.hashCode())) {
         pacer.selected(peer, group, plan.add(group));
       }
@@ -70,7 +75,7 @@ record PageReader(Database database, Views views, FlowPacer pacer, Bytes instanc
           progress.values().stream().anyMatch(one -> one.next() != null || one.seq() < newest);
       return new Paced(
           new PullPage(start.kind(), next.encode(), isMore, selection.parts()),
-          start.kind() == PullPage.Start.RESUMED ? plan.pause() : Duration.ZERO,
+          isResumed ? plan.pause() : Duration.ZERO,
           selection.followed());
     }
   }

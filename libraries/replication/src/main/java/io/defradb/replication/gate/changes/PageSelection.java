@@ -61,7 +61,7 @@ final class PageSelection {
     } catch (DefraException invalid) {
       return unlisted(isAccepted, invalid.getMessage());
     }
-    var list = new ListedCollection(view, collection, filters);
+    var list = new ListedCollection(view, collection, filters, selection.room());
     lists.put(id, list);
     return () -> list.toPart(isAccepted);
   }

@@ -7,7 +7,7 @@ import io.defradb.replication.LogPosition;
 import io.defradb.replication.gate.changes.PullPage.Start;
 import io.defradb.replication.gate.changes.PullPosition.Progress;
 import io.defradb.replication.gate.digest.ChainHeads;
-import java.util.Collections;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -23,20 +23,19 @@ record PageStart(Start kind, List<Progress> progress) {
       PageSelection selection,
       List<String> ids,
       Bytes after,
-      List<Bytes> elsewhere) {
+      List<Bytes> elsewhere,
+      Instant now) {
     LogReader log = transaction.log();
     PullPosition own = PullPosition.decode(after);
     long seq = own == null ? 0 : LogPosition.seq(own.log(), log);
     if (own != null && seq == 0 && !own.log().isEmpty()) {
-      return anew(Start.NEW_LOG, ids, log);
+      return anew(Start.NEW_LOG, ids, selection, log, now);
     }
     if (own != null && !own.selection().equals(selection.hash())) {
-      return anew(Start.NEW_SELECTION, ids, log);
+      return anew(Start.NEW_SELECTION, ids, selection, log, now);
     }
     PageStart best =
-        own == null
-            ? anew(Start.NEW_SELECTION, ids, log)
-            : new PageStart(Start.RESUMED, own.progress(ids.size(), seq));
+        own == null ? null : new PageStart(Start.RESUMED, own.progress(ids.size(), seq));
     List<Checkpoints> hubs = elsewhere.isEmpty() ? List.of() : Checkpoints.read(transaction);
     for (Bytes encoded : elsewhere) {
       PullPosition other = PullPosition.decode(encoded);
@@ -58,13 +57,20 @@ record PageStart(Start kind, List<Progress> progress) {
         }
       }
     }
-    return best;
+    return best == null ? anew(Start.NEW_SELECTION, ids, selection, log, now) : best;
   }
 
-  private static PageStart anew(Start kind, List<String> ids, LogReader log) {
+  private static PageStart anew(
+      Start kind, List<String> ids, PageSelection selection, LogReader log, Instant now) {
     return new PageStart(
         kind,
-        Collections.nCopies(ids.size(), new Progress(log.newestSeq(), ChainHeads.COLLECTION)));
+        ids.stream()
+            .map(
+                id -> {
+                  ListedCollection list = selection.list(id);
+                  return list == null ? Progress.beforeExisting(log.newestSeq()) : list.begin(now);
+                })
+            .toList());
   }
 
   /**

@@ -76,7 +76,7 @@ final class Poll {
         position = new PullPosition(last.selection(), log, last.collection(), last.next()).encode();
       }
     }
-    var omitted = new OwnCommits(request.omitsOwn() ? client : null);
+    var omitted = request.omitsOwn() ? new OwnCommits(client) : OwnCommits.NONE;
     PageReader.Paced paced = reader.changes(peer(), principal, request, position, omitted);
     PullPage page = paced.page();
     position = page.position();
@@ -104,7 +104,8 @@ final class Poll {
     PullPosition last = PullPosition.decode(position);
     return last == null
         || last.collection() < request.selections().size()
-        || reader.database().syncedSeq() - Math.max(skippedSeq, LogPosition.claimedSeq(last.log()))
+        || reader.database().syncedSeq()
+                - Math.max(skippedSeq, last.reached(LogPosition.claimedSeq(last.log())))
             > PageBudget.EXAMINATIONS_MAX;
   }
 

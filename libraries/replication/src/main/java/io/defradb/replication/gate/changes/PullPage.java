@@ -3,10 +3,12 @@ package io.defradb.replication.gate.changes;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.digest.ChainCodec;
 import io.defradb.replication.gate.digest.ChainHeads;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The response to a request for changes: the current heads of some documents.
@@ -34,13 +36,30 @@ public record PullPage(Start start, Bytes position, boolean isMore, List<Part> p
    * @param error why the filter cannot be used; empty = it can
    * @param others documents that do not match, but may have matched before. The client fetches
    *     those that it has
+   * @param since the commit at which a new list begins, because the client has no {@link Room} for
+   *     older documents; {@code null} = none are left out
    */
   public record Part(
       boolean isAccepted,
       boolean isListed,
       String error,
       List<ChainHeads> matching,
-      List<ChainHeads> others) {
+      List<ChainHeads> others,
+      @Nullable Cid since) {
+    /** Creates a part of a list that leaves nothing out. */
+    public Part(
+        boolean isAccepted,
+        boolean isListed,
+        String error,
+        List<ChainHeads> matching,
+        List<ChainHeads> others) {
+      this(isAccepted, isListed, error, matching, others, null);
+    }
+
+    Part withSince(@Nullable Cid first) {
+      return new Part(isAccepted, isListed, error, matching, others, first);
+    }
+
     /** Returns whether the part names no document. */
     public boolean isEmpty() {
       return matching.isEmpty() && others.isEmpty();
@@ -59,6 +78,9 @@ public record PullPage(Start start, Bytes position, boolean isMore, List<Part> p
       ChainCodec.write(out, part.matching);
       ChainCodec.write(out, part.others);
     }
+    if (parts.stream().anyMatch(part -> part.since != null)) {
+      parts.forEach(part -> out.cids(part.since == null ? List.of() : List.of(part.since)));
+    }
     return Bytes.wrap(out.toBytes());
   }
 
@@ -75,6 +97,9 @@ public record PullPage(Start start, Bytes position, boolean isMore, List<Part> p
               in.text(),
               ChainCodec.chains(in),
               ChainCodec.chains(in)));
+    }
+    if (!in.isAtEnd()) {
+      parts.replaceAll(part -> part.withSince(in.cids().stream().findFirst().orElse(null)));
     }
     return new PullPage(start, position, isMore, parts);
   }

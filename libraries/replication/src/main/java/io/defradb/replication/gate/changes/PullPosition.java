@@ -36,7 +36,11 @@ record PullPosition(
    *
    * @param next the DocID at which its existing documents continue; {@code null} = all were listed
    */
-  record Progress(long seq, @Nullable DocId next) {}
+  record Progress(long seq, @Nullable DocId next) {
+    static Progress beforeExisting(long seq) {
+      return new Progress(seq, ChainHeads.COLLECTION);
+    }
+  }
 
   PullPosition(Bytes selection, Bytes log, int collection, DocId next) {
     this(selection, log, collection, next, List.of(), Bytes.EMPTY);
@@ -65,6 +69,11 @@ record PullPosition(
                 new Progress(
                     seq, i < collection ? null : i == collection ? next : ChainHeads.COLLECTION))
         .toList();
+  }
+
+  /** Returns the entry that all collections have reached. {@code seq} is that of {@link #log}. */
+  long reached(long seq) {
+    return paced.stream().mapToLong(Progress::seq).reduce(seq, Math::min);
   }
 
   Bytes encode() {

@@ -27,7 +27,16 @@ public sealed interface PullRequest {
    *
    * @param filter conditions as JSON; empty = no documents, only whether pushes are accepted
    */
-  record Selection(String collectionId, String filter) {}
+  record Selection(String collectionId, String filter, Room room) {
+    /** Creates a selection whose first list has all documents. */
+    public Selection(String collectionId, String filter) {
+      this(collectionId, filter, Room.UNLIMITED);
+    }
+
+    private Selection withRoom(ByteSource in) {
+      return new Selection(collectionId, filter, new Room(in.varint(), in.varint()));
+    }
+  }
 
   /**
    * Requests the documents that have changed after a position.
@@ -61,9 +70,13 @@ public sealed interface PullRequest {
       var out = new ByteSink().octet(KIND).varint(selections.size());
       selections.forEach(next -> out.text(next.collectionId()).text(next.filter()));
       out.prefixed(position).varint(timeout.toMillis()).bool(omitsOwn);
-      if (!elsewhere.isEmpty()) {
+      boolean hasRoom = selections.stream().anyMatch(it -> !it.room().equals(Room.UNLIMITED));
+      if (hasRoom || !elsewhere.isEmpty()) {
         out.varint(elsewhere.size());
         elsewhere.forEach(out::prefixed);
+      }
+      if (hasRoom) {
+        selections.forEach(it -> out.varint(it.room().bytes()).varint(it.room().seconds()));
       }
       return Bytes.wrap(out.toBytes());
     }
@@ -71,12 +84,14 @@ public sealed interface PullRequest {
     private static Changes read(ByteSource in) {
       List<Selection> selections =
           list(in, COLLECTIONS_MAX, any -> new Selection(in.text(), in.text()));
-      return new Changes(
-          selections,
-          in.prefixed(),
-          Duration.ofMillis(Math.min(in.small(), WAIT_MAX.toMillis())),
-          !in.isAtEnd() && in.octet() == 1,
-          in.isAtEnd() ? List.of() : list(in, HUBS_MAX, ByteSource::prefixed));
+      Bytes position = in.prefixed();
+      Duration timeout = Duration.ofMillis(Math.min(in.small(), WAIT_MAX.toMillis()));
+      boolean omitsOwn = !in.isAtEnd() && in.octet() == 1;
+      List<Bytes> elsewhere = in.isAtEnd() ? List.of() : list(in, HUBS_MAX, ByteSource::prefixed);
+      if (!in.isAtEnd()) {
+        selections = selections.stream().map(it -> it.withRoom(in)).toList();
+      }
+      return new Changes(selections, position, timeout, omitsOwn, elsewhere);
     }
   }
 

@@ -14,10 +14,6 @@ public final class PulledEntries {
    */
   public static long end(Bytes position, LogReader log) {
     PullPosition decoded = PullPosition.decode(position);
-    return decoded == null
-        ? 0
-        : decoded.paced().stream()
-            .mapToLong(PullPosition.Progress::seq)
-            .reduce(LogPosition.seq(decoded.log(), log), Math::min);
+    return decoded == null ? 0 : decoded.reached(LogPosition.seq(decoded.log(), log));
   }
 }

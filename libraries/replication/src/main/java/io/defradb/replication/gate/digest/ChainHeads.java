@@ -34,6 +34,12 @@ public record ChainHeads(DocId docId, List<Cid> heads) {
         isCollection() ? "" : docId.text(), heads.stream().map(Cid::toString).toList(), List.of());
   }
 
+  /** Returns the share of all possible DocIDs that do not follow a stored DocID. */
+  public static double shareUpTo(DocId docId) {
+    return (Long.parseLong(docId.text(), "bae-".length(), "bae-00000000".length(), 16) + 1)
+        / 0x1p32;
+  }
+
   /** Rounds a DocID down to its first 32 bits, so that a position does not name a document. */
   public static DocId roundDown(DocId docId) {
     int length = "bae-00000000".length();

@@ -25,6 +25,7 @@ import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.gate.digest.DocIdRange;
 import io.defradb.replication.gate.digest.HeadSet;
 import io.defradb.replication.job.check.OwnDocuments.Own;
+import io.defradb.replication.job.follow.SyncRecords;
 import io.defradb.replication.protocol.headexchange.DocumentSubset;
 import io.defradb.replication.protocol.headexchange.RangeComparison.HeadDifference;
 import io.defradb.schema.CollectionVersion;
@@ -36,6 +37,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -186,8 +188,11 @@ final class CollectionCheck {
               .filter(docId -> transaction.commits().tip(collection, docId).isPresent())
               .collect(Collectors.toCollection(TreeSet::new));
     }
-    return new Start(
-        own.oldestMarked(), new OtherKeepers(context, collection, peer, own.keepers()));
+    Cid since =
+        Optional.ofNullable(own.oldestMarked())
+            .or(() -> new SyncRecords(context.gate().database()).firstListed(id))
+            .orElse(null);
+    return new Start(since, new OtherKeepers(context, collection, peer, own.keepers()));
   }
 
   private OwnDocuments own(PeerView view) {

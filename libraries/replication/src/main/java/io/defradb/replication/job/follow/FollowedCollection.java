@@ -2,6 +2,7 @@ package io.defradb.replication.job.follow;
 
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.changes.PullRequest;
+import io.defradb.replication.gate.changes.Room;
 import io.defradb.schema.CollectionVersion;
 
 /**
@@ -19,7 +20,7 @@ public record FollowedCollection(CollectionVersion version, String filter) {
     return isPulled() && !filter.equals(Sharing.UNFILTERED);
   }
 
-  PullRequest.Selection selection() {
-    return new PullRequest.Selection(version.collectionId(), filter);
+  PullRequest.Selection selection(Room room) {
+    return new PullRequest.Selection(version.collectionId(), filter, room);
   }
 }

@@ -3,6 +3,8 @@ package io.defradb.replication.job.follow;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.gate.changes.PullPage;
+import io.defradb.replication.gate.changes.Room;
+import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -19,6 +21,11 @@ public interface FollowerListener {
   /** Returns the other hubs with the same documents, whose positions the peer may continue from. */
   default List<PeerId> otherHubs() {
     return List.of();
+  }
+
+  /** Returns how much of a collection a new list should have. */
+  default Room room(CollectionVersion collection) {
+    return Room.UNLIMITED;
   }
 
   /** Updates the local types. It is called when the peer's may have changed, and on each retry. */

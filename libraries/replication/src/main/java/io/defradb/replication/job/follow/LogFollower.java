@@ -7,6 +7,7 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.gate.digest.ChainHeads;
@@ -155,7 +156,9 @@ public final class LogFollower {
     scope.after(
         client.changes(
             new PullRequest.Changes(
-                request.collections.stream().map(FollowedCollection::selection).toList(),
+                request.collections.stream()
+                    .map(it -> it.selection(listener.room(it.version())))
+                    .toList(),
                 position,
                 mayWait ? timeout : Duration.ZERO,
                 polling.omitsOwn() && hasListed,
@@ -235,7 +238,13 @@ public final class LogFollower {
       for (int i = index; i < collections.size(); i++) {
         PullPage.Part part = page.parts().get(i);
         FollowedCollection collection = collections.get(i);
-        if (part.isListed() && page.start() != PullPage.Start.RESUMED && collection.isFiltered()) {
+        Cid since = part.since();
+        if (since != null) {
+          records.noteFirstListed(collection.version().collectionId(), since);
+        }
+        if (part.isListed()
+            && page.start() != PullPage.Start.RESUMED
+            && (collection.isFiltered() || since != null)) {
           refresh(page, i, new LocalDocuments(records.database(), collection.version()));
           return;
         }
@@ -247,7 +256,7 @@ public final class LogFollower {
       fetched(page);
     }
 
-    /** Updates the local documents, because a new list omits those that have ceased to match. */
+    /** Updates the local documents, because a new list omits old and moved documents. */
     private void refresh(PullPage page, int index, LocalDocuments documents) {
       CollectionVersion collection = collections.get(index).version();
       List<DocId> docIds = documents.next();

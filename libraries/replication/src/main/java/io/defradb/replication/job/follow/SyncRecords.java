@@ -4,10 +4,14 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.log.ByteSink;
+import io.defradb.db.log.ByteSource;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Stores what links to peers need after a restart, in the database's local state. {@code
@@ -19,6 +23,7 @@ public record SyncRecords(Database database) {
 
   private static final String POSITION = "p";
   private static final String TRUNCATION = "t";
+  private static final String FIRST_LISTED = "f";
 
   /** Returns the position in a peer's changes; empty = the beginning. */
   Bytes position(PeerId peer) {
@@ -50,6 +55,19 @@ public record SyncRecords(Database database) {
   void noteTruncation(long epochSecond) {
     keys(POSITION).forEach(this::delete);
     put(TRUNCATION, Bytes.utf8(Long.toString(epochSecond)));
+  }
+
+  /** Returns the commit at which a collection began, if older documents were left out. */
+  public Optional<Cid> firstListed(String collectionId) {
+    var in = new ByteSource(get(FIRST_LISTED + collectionId).toArray());
+    return in.isAtEnd() ? Optional.empty() : Optional.of(in.cid());
+  }
+
+  /** Keeps the commit of an earlier list, whose documents this node has too. */
+  void noteFirstListed(String collectionId, Cid commit) {
+    if (firstListed(collectionId).isEmpty()) {
+      put(FIRST_LISTED + collectionId, Bytes.wrap(new ByteSink().cid(commit).toBytes()));
+    }
   }
 
   /** Returns the value of a key; empty if it has none. */
