@@ -44,6 +44,7 @@ record FieldValues(TopicRule rule, Instant received) {
   private static final int NO_VALUE_BYTES_MAX = 16;
   private static final Pattern PLAIN_NUMBER =
       Pattern.compile("[-+]?\\d+(\\.\\d+)?([eE][-+]?\\d+)?");
+  private static final Pattern QUOTED = Pattern.compile("^\"(.*)\"$");
   private static final Pattern EPOCH = Pattern.compile("-?\\d{1,19}(\\.\\d{1,9})?");
   private static final Duration DELAY_MAX = Duration.ofMinutes(10);
   private static final BigDecimal BILLION = BigDecimal.valueOf(1_000_000_000);
@@ -107,7 +108,7 @@ record FieldValues(TopicRule rule, Instant received) {
     }
     String text = input.toString();
     // A payload that is one value can be a JSON string.
-    String bare = text.strip().replaceFirst("^\"(.*)\"$", "$1");
+    String bare = QUOTED.matcher(text.strip()).replaceFirst("$1");
     return switch (kind) {
       case STRING -> text;
       case INT, FLOAT32, FLOAT64 -> new NumberLiteral(number(field, kind, bare));
