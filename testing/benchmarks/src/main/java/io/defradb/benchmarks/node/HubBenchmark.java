@@ -142,13 +142,13 @@ public final class HubBenchmark implements Callable<Integer> {
     long[] least = {Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE};
     for (int i = 0; i < 6; i++) {
       String site = loaded.newSite();
-      long begin = hub.workMicros();
+      long begin = hub.briefWorkMicros();
       join(loaded, "sender", site + "-up").close();
-      long first = hub.workMicros();
+      long first = hub.briefWorkMicros();
       EmbeddedDatabase device = join(loaded, "device", site);
-      long second = hub.workMicros();
+      long second = hub.briefWorkMicros();
       String check = api.request("POST", "/fleet/check", "{\"members\":[\"" + site + "\"]}");
-      long[] used = {first - begin, second - first, hub.workMicros() - second};
+      long[] used = {first - begin, second - first, hub.briefWorkMicros() - second};
       device.close();
       if (!GraphqlText.member(check, "result").equals("equal")) {
         throw new IOException(check);
@@ -157,11 +157,11 @@ public final class HubBenchmark implements Callable<Integer> {
     }
     System.out.printf(
         Locale.ROOT,
-        "%,d documents: join of a sender %d ms, join %d ms, check %d ms%n",
+        "%,d documents: join of a sender %.1f ms, join %.1f ms, check %.1f ms%n",
         count,
-        least[0] / 1000,
-        least[1] / 1000,
-        least[2] / 1000);
+        least[0] / 1000.0,
+        least[1] / 1000.0,
+        least[2] / 1000.0);
   }
 
   private static EmbeddedDatabase join(LoadedHub hub, String role, String site)

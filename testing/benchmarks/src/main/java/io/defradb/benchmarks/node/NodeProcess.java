@@ -5,6 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -18,6 +20,7 @@ final class NodeProcess {
   private static final long MICROS_PER_TICK = 10_000; // USER_HZ is 100 on Linux
 
   private final Process process;
+  private final Map<Path, Long> workers = new HashMap<>();
   private final int port;
   private final double startMillis;
 
@@ -103,17 +106,33 @@ final class NodeProcess {
 
   /** Returns the CPU time of all threads of the node. */
   long cpuMicros() throws IOException {
-    return cpuMicros(proc("stat"));
+    String stat = Files.readString(proc("stat"), StandardCharsets.ISO_8859_1);
+    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
   }
 
-  /** Returns the CPU time of the node without that of Java's compilers. */
+  /** Returns the CPU time of the node without that of Java's compilers, in steps of 10 ms. */
   long workMicros() throws IOException {
-    long micros = cpuMicros();
+    return cpuMicros() - threadMicros(true).values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /**
+   * Returns the exact CPU time of the node without that of Java's compilers. It lacks what a thread
+   * has used between the last call and its end, so it suits short intervals.
+   */
+  long briefWorkMicros() throws IOException {
+    workers.putAll(threadMicros(false));
+    return workers.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  private Map<Path, Long> threadMicros(boolean ofCompilers) throws IOException {
+    Map<Path, Long> micros = new HashMap<>();
     try (Stream<Path> threads = Files.list(proc("task"))) {
       for (Path thread : threads.toList()) {
         try {
-          if (Files.readString(thread.resolve("comm")).contains("CompilerThre")) {
-            micros -= cpuMicros(thread.resolve("stat"));
+          if (Files.readString(thread.resolve("comm")).contains("CompilerThre") == ofCompilers) {
+            String nanos = Files.readString(thread.resolve("schedstat")).split(" ", -1)[0];
+            micros.put(thread, Long.parseLong(nanos) / 1000);
           }
         } catch (NoSuchFileException ended) {
           // The process's total has its time.
@@ -121,12 +140,6 @@ final class NodeProcess {
       }
     }
     return micros;
-  }
-
-  private static long cpuMicros(Path file) throws IOException {
-    String stat = Files.readString(file, StandardCharsets.ISO_8859_1);
-    String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-    return (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * MICROS_PER_TICK;
   }
 
   /** Returns a value of {@code /proc/PID/status} in MB (2^20 bytes): VmRSS, VmHWM or RssAnon. */
