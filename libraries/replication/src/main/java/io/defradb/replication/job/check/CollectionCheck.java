@@ -190,7 +190,11 @@ final class CollectionCheck {
     }
     Cid since =
         Optional.ofNullable(own.oldestMarked())
-            .or(() -> new SyncRecords(context.gate().database()).firstListed(id))
+            .or(
+                () ->
+                    new SyncRecords(context.gate().database())
+                        .firstListed(id)
+                        .filter(any -> expected.isFlow()))
             .orElse(null);
     return new Start(since, new OtherKeepers(context, collection, peer, own.keepers()));
   }
