@@ -41,6 +41,7 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
   /** The header that lists values which the source removed from an oversized event. */
   private static final String CLAIM = "defradb.claim";
 
+  private final RoutedMessages routed = new RoutedMessages();
   private OutboxSettings settings = OutboxSettings.of(Map.of());
   private boolean hasWarnedOfSnapshot;
   private String lastReadOrigin = "";
@@ -81,7 +82,10 @@ public final class OutboxRouter<R extends ConnectRecord<R>>
         requireWhole(record, docId);
         Object document = envelope.get("after");
         requirePayloadField(document, docId);
-        yield message(record, docId, RecordValueAccessor.of(document));
+        R message = message(record, docId, RecordValueAccessor.of(document));
+        yield envelope.text("op").equals("r") || routed.add(record, envelope.part("source"))
+            ? message
+            : null;
       }
       case "d" -> null;
       default -> {

@@ -54,6 +54,28 @@ class OutboxRouterTest {
   }
 
   @Test
+  void givenASwitchOfHubs_whenACreationIsRepeated_thenOnlyAnotherGroupSendsItAgain() {
+    try (var router = new OutboxRouter<SourceRecord>()) {
+      router.configure(Map.of());
+
+      assertThat(router.apply(creation("north", "feed-a", "cid-1"))).isNotNull();
+      assertThat(router.apply(creation("north", "feed-b", "cid-1"))).isNull();
+      assertThat(router.apply(creation("north", "feed-b", "cid-2"))).isNotNull();
+      assertThat(router.apply(creation("north", "feed-a", "cid-1"))).isNull();
+      assertThat(router.apply(creation("south", "feed-c", "cid-1"))).isNotNull();
+    }
+  }
+
+  private static SourceRecord creation(String group, String feed, String cid) {
+    Map<String, Object> event =
+        Map.of(
+            "op", "c",
+            "source", Map.of("feedId", feed, "cid", cid),
+            "after", Map.of("aggregatetype", "order"));
+    return new SourceRecord(Map.of("group", group), Map.of(), "p.Outbox", null, event);
+  }
+
+  @Test
   void givenOtherNames_whenRouted_thenTheyAreApplied_andJsonIsSentAsWhatItSays() {
     Map<String, String> settings =
         Map.of(
