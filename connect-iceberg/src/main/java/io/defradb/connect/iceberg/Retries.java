@@ -3,6 +3,8 @@ package io.defradb.connect.iceberg;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.RejectedExecutionException;
+import org.apache.iceberg.util.ThreadPools;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +53,10 @@ final class Retries {
     } catch (ConnectException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
+      if (e instanceof RejectedExecutionException && ThreadPools.getWorkerPool().isShutdown()) {
+        LOG.debug("{} is left to the next task, because the worker stops", activity, e);
+        return false;
+      }
       onFailure.run();
       long now = System.nanoTime();
       long start = outage == null ? now : outage.startNanos();
@@ -64,7 +70,7 @@ final class Retries {
                 .formatted(activity, e.getMessage(), rejection.get()),
             e);
       }
-      LOG.warn("{} failed and is retried", activity, e);
+      LOG.warn(activity + " failed and is retried: " + e.getMessage(), outage == null ? e : null);
       outage =
           new Outage(
               start, now + Math.min(BACKOFF_NANOS_MAX, FIRST_BACKOFF_NANOS + (now - start) / 2));

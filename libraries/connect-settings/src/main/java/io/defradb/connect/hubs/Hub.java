@@ -67,6 +67,9 @@ public final class Hub {
       }
       return true;
     } catch (DefraException e) {
+      if (e.getCause() instanceof InterruptedException stopped) { // while a token was requested
+        throw stopped;
+      }
       boolean isFirst = before == null || before.failure() == null;
       state =
           new State(feedId(), e, before == null || isFirst ? System.nanoTime() : before.since());
