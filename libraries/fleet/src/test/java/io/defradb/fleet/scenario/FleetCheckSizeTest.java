@@ -60,12 +60,12 @@ class FleetCheckSizeTest {
       copy(device, inside, docIds.subList(0, PAGE / 2));
       mark(device, inside, docIds.subList(PAGE / 2, PAGE));
     }
-    long before = bytes(device);
+    long before = device.exchangedBytes();
 
     CompletableFuture<FleetCheck> check = fleet.hub.fleet().check(FleetCheck.Request.ALL);
     fleet.await("the check has ended", check::isDone);
 
-    long bytes = bytes(device) - before;
+    long bytes = device.exchangedBytes() - before;
     System.out.println("a check of " + DOCUMENTS + " documents has sent " + bytes + " bytes");
     assertThat(check.join().result()).isEqualTo(FleetCheck.Result.EQUAL);
     assertThat(check.join().comparisons().get(0).report().documents()).isEqualTo(DOCUMENTS + 1);
@@ -98,9 +98,5 @@ class FleetCheckSizeTest {
       docIds.forEach(it -> transaction.markers().of(notes.collectionId(), it).put(marker));
       transaction.commit();
     }
-  }
-
-  private static long bytes(SimulatedMember node) {
-    return node.host().traffic().sentBytes() + node.host().traffic().receivedBytes();
   }
 }

@@ -142,13 +142,9 @@ class FleetCheckTest {
   }
 
   private long bytesOfCheck(SimulatedMember device) {
-    long before = bytes(device);
+    long before = device.exchangedBytes();
     check(hub, new Request(List.of(device.name()), Map.of(), List.of(), false, 20));
-    return bytes(device) - before;
-  }
-
-  private static long bytes(SimulatedMember node) {
-    return node.host().traffic().sentBytes() + node.host().traffic().receivedBytes();
+    return device.exchangedBytes() - before;
   }
 
   @ParameterizedTest

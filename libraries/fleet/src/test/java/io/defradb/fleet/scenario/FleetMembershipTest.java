@@ -325,9 +325,9 @@ class FleetMembershipTest {
     fleet.joinHub("hub-b");
     SimulatedMember north = fleet.join("north", "", NORTH);
     fleet.run(Duration.ofMinutes(10));
-    long before = north.host().traffic().sentBytes() + north.host().traffic().receivedBytes();
+    long before = north.exchangedBytes();
     fleet.run(Duration.ofHours(2));
-    long after = north.host().traffic().sentBytes() + north.host().traffic().receivedBytes();
+    long after = north.exchangedBytes();
     assertThat((after - before) / 2).isBetween(1L, 50_000L);
   }
 

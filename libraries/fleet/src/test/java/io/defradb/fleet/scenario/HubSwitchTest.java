@@ -49,18 +49,14 @@ class HubSwitchTest {
     }
   }
 
-  private long traffic() {
-    return device.host().traffic().sentBytes() + device.host().traffic().receivedBytes();
-  }
-
   /** Returns the bytes until device and hub have all readings, including a new one of each. */
   private long switchTo(SimulatedMember hub) {
-    long before = traffic();
+    long before = device.exchangedBytes();
     writeAt(hub);
     writeAt(device);
     fleet.await("both have all readings", () -> count(device) == written && count(hub) == written);
     fleet.run(Duration.ofSeconds(10));
-    return traffic() - before;
+    return device.exchangedBytes() - before;
   }
 
   @Test

@@ -106,15 +106,13 @@ class PartitionedRightsTest {
     fleet.hub.kill();
     revoke(second, docId, "colleague", bob);
     assertThat(bobReads(device, docId)).isTrue();
-    long before = device.host().traffic().sentBytes() + device.host().traffic().receivedBytes();
+    long before = device.exchangedBytes();
 
     fleet.network.join("ann", "hub-b");
     fleet.await("Bob no longer reads on the device", () -> !bobReads(device, docId));
     fleet.run(Duration.ofSeconds(10));
 
-    assertThat(
-            device.host().traffic().sentBytes() + device.host().traffic().receivedBytes() - before)
-        .isLessThan(HISTORY * RIGHTS_BYTES);
+    assertThat(device.exchangedBytes() - before).isLessThan(HISTORY * RIGHTS_BYTES);
   }
 
   @ParameterizedTest

@@ -54,16 +54,12 @@ class SiteHistoryTest {
   }
 
   private void assertCheapCheck(SimulatedMember device) {
-    long before = traffic(device);
+    long before = device.exchangedBytes();
     CompletableFuture<FleetCheck> check = device.fleet().check(FleetCheck.Request.ALL);
     fleet.await("the check has ended", check::isDone);
     assertThat(check.join().result()).as("%s", check.join()).isEqualTo(FleetCheck.Result.EQUAL);
-    assertThat(traffic(device) - before).isLessThan(CHECK_BYTES_MAX);
+    assertThat(device.exchangedBytes() - before).isLessThan(CHECK_BYTES_MAX);
     fleet.awaitState(fleet.hub, "north", MemberStatus.State.OK);
-  }
-
-  private static long traffic(SimulatedMember device) {
-    return device.host().traffic().sentBytes() + device.host().traffic().receivedBytes();
   }
 
   @Test

@@ -108,6 +108,11 @@ public final class SimulatedMember extends SimulatedNode {
     isIgnoringRights = true;
   }
 
+  /** Returns the bytes that this member has sent and received since its start. */
+  public long exchangedBytes() {
+    return host().traffic().sentBytes() + host().traffic().receivedBytes();
+  }
+
   public Fleet fleet() {
     return Objects.requireNonNull(fleet, "the node runs in no fleet").fleet(Duration.ZERO);
   }
