@@ -26,7 +26,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
-import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +64,13 @@ final class StartedTask {
   /** The partitions whose records in the current delivery were fetched before a seek. */
   private final Set<TopicPartition> stale = new HashSet<>();
 
-  /** Whether the last delivery was rejected, so that Connect repeats it. */
+  /**
+   * The delivery that waits for another server, while all partitions are paused. Connect would log
+   * an error each time that it repeats a delivery itself.
+   */
+  private final List<SinkRecord> waiting = new ArrayList<>();
+
+  /** Whether the last delivery was not taken completely. */
   private boolean isRepeated;
 
   /** The topics whose tables cannot continue. Their further records are ignored. */
@@ -109,7 +114,7 @@ final class StartedTask {
         .forEach(it -> it.getValue().unload());
     tables.keySet().retainAll(topics.keySet());
     unplaced.addAll(partitions);
-    if (!isRepeated) { // Connect seeks before it fetches, but keeps the records that it repeats.
+    if (!isRepeated) { // Connect seeks before it fetches, but the waiting records stay.
       place();
     }
   }
@@ -118,12 +123,16 @@ final class StartedTask {
     context.timeout(POLL_MILLIS); // Connect then calls again even if no record arrives.
     long end = System.nanoTime() + SLICE.toNanos();
     BooleanSupplier hasTime = () -> System.nanoTime() - end < 0;
-    showDelay(records);
+    waiting.addAll(records);
+    showDelay(waiting);
     try {
       if (isEnding()) {
         end(hasTime);
       }
-      take(records, hasTime);
+      if (!take(hasTime)) {
+        context.pause(context.assignment().toArray(TopicPartition[]::new));
+        return;
+      }
       List<String> names = new ArrayList<>(topics.keySet());
       names.sort(Comparator.comparingLong(it -> sink(it).oldestNanos().orElse(Long.MAX_VALUE)));
       boolean isFull = isFull();
@@ -200,8 +209,8 @@ final class StartedTask {
     return Objects.requireNonNull(topics.get(topic));
   }
 
-  /** Adds records to the batches, or throws {@link RetriableException} to receive them again. */
-  private void take(Collection<SinkRecord> records, BooleanSupplier hasTime) {
+  /** Adds the waiting records to the batches, and returns whether it has taken all of them. */
+  private boolean take(BooleanSupplier hasTime) {
     boolean wasRepeated = isRepeated;
     isRepeated = true;
     stale.addAll(unplaced);
@@ -210,21 +219,30 @@ final class StartedTask {
     if (isFull()) {
       topics.keySet().forEach(topic -> guard(topic, sink -> sink.commit(hasTime)));
     }
-    if (!records.isEmpty() && (!unplaced.isEmpty() || isFull())) {
-      throw busy();
+    if (!waiting.isEmpty() && (!unplaced.isEmpty() || isFull())) {
+      return false;
     }
-    for (SinkRecord record : records) {
-      var partition = new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
+    for (SinkRecord record : waiting) {
+      TopicPartition partition = partitionOf(record);
       String topic = partition.topic();
       if (topics.containsKey(topic) && !failed.contains(topic) && !stale.contains(partition)) {
         lastRecordNanos = System.nanoTime();
         if (!guard(topic, sink -> sink.take(record, wasRepeated)) && !failed.contains(topic)) {
-          throw busy();
+          return false;
         }
       }
     }
+    if (wasRepeated) {
+      context.resume(context.assignment().toArray(TopicPartition[]::new));
+    }
+    waiting.clear();
     stale.clear();
     isRepeated = false;
+    return true;
+  }
+
+  private static TopicPartition partitionOf(SinkRecord record) {
+    return new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
   }
 
   /** Moves the consumer to the offsets in the tables, as far as the catalog is available. */
@@ -264,6 +282,7 @@ final class StartedTask {
   void close(Collection<TopicPartition> partitions) {
     unplaced.removeAll(partitions);
     stale.removeAll(partitions);
+    waiting.removeIf(record -> partitions.contains(partitionOf(record)));
     partitions.stream()
         .collect(Collectors.groupingBy(TopicPartition::topic))
         .forEach(
@@ -331,12 +350,5 @@ final class StartedTask {
     metrics.setBuffer(
         bufferedBytes(),
         topics.values().stream().flatMapToLong(sink -> sink.oldestNanos().stream()).min());
-  }
-
-  /** Returns the exception that makes Connect pause, and repeat the delivery after a delay. */
-  private RetriableException busy() {
-    context.timeout(2_000);
-    return new RetriableException(
-        "Waiting for the Iceberg catalog, the storage, the broker or an erasure");
   }
 }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.apache.kafka.connect.errors.ConnectException;
-import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -48,7 +47,8 @@ class LossCheckTest extends LakeFixture {
   void givenABrokerThatIsNotFound_thenTheDeliveryIsRepeatedUntilTheRetriesEnd() {
     lake.settings.put("iceberg.kafka.bootstrap.servers", "127.0.0.1:none");
     TestTask patient = lake.start().open(topic, 0);
-    assertThatThrownBy(() -> patient.task.put(withGap)).isInstanceOf(RetriableException.class);
+    patient.task.put(withGap);
+    assertThat(patient.isPaused()).isTrue();
     patient.task.stop();
 
     lake.settings.put("iceberg.retry.timeout-ms", "0");

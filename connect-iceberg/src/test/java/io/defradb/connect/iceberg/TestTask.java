@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,13 +14,12 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.PluginMetrics;
-import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTaskContext;
 
 /**
- * Drives a task as a worker does: it seeks where the task says, and repeats rejected deliveries.
+ * Drives a task as a worker does: it seeks where the task says, and delivers no paused partition.
  */
 final class TestTask implements SinkTaskContext {
   final DefraIcebergSinkTask task;
@@ -27,7 +27,7 @@ final class TestTask implements SinkTaskContext {
   private final Map<TopicPartition, Long> seeks = new HashMap<>();
   private final Map<TopicPartition, List<SinkRecord>> assigned = new HashMap<>();
   private final Map<String, String> settings;
-  private final List<SinkRecord> delivery = new ArrayList<>();
+  private final Set<TopicPartition> paused = new HashSet<>();
   private final List<String> deadLetters;
 
   /**
@@ -62,23 +62,24 @@ final class TestTask implements SinkTaskContext {
   boolean poll(int count) {
     positions.putAll(seeks);
     seeks.clear();
-    if (delivery.isEmpty()) {
-      positions.replaceAll(
-          (partition, position) -> {
-            List<SinkRecord> records = assigned.get(partition);
-            int from = position > records.size() ? 0 : position.intValue();
-            int to = (int) Math.min(records.size(), (long) from + count);
-            delivery.addAll(records.subList(from, to));
-            return (long) to;
-          });
-    }
-    try {
-      task.put(List.copyOf(delivery));
-      delivery.clear();
-      return true;
-    } catch (RetriableException e) {
-      return false;
-    }
+    List<SinkRecord> delivery = new ArrayList<>();
+    positions.replaceAll(
+        (partition, position) -> {
+          if (paused.contains(partition)) {
+            return position;
+          }
+          List<SinkRecord> records = assigned.get(partition);
+          int from = position > records.size() ? 0 : position.intValue();
+          int to = (int) Math.min(records.size(), (long) from + count);
+          delivery.addAll(records.subList(from, to));
+          return (long) to;
+        });
+    task.put(delivery);
+    return !isPaused();
+  }
+
+  boolean isPaused() {
+    return !paused.isEmpty();
   }
 
   /** Polls until the task reports that its tables have all records. */
@@ -148,12 +149,12 @@ final class TestTask implements SinkTaskContext {
 
   @Override
   public void pause(TopicPartition... partitions) {
-    throw new UnsupportedOperationException();
+    paused.addAll(List.of(partitions));
   }
 
   @Override
   public void resume(TopicPartition... partitions) {
-    throw new UnsupportedOperationException();
+    List.of(partitions).forEach(paused::remove);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.defradb.connect.iceberg.column.RowMapping;
 import io.defradb.connect.iceberg.column.StoredEncodings;
 import io.defradb.connect.iceberg.event.Change;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,7 +94,11 @@ public final class CurrentStateTable {
 
   /** Creates the table without columns for fields, unless it exists. */
   public void createIfMissing() {
-    loadOrCreate(List.of());
+    try {
+      loadOrCreate(List.of());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   public Progress progress() {
@@ -134,7 +139,7 @@ public final class CurrentStateTable {
       Commits table = loadOrCreate(document.fields());
       table.retry(version -> evolve(version, document.fields()));
       if (!isRecorded) {
-        TableCopies.record(catalog.get(), name, table.live(), false);
+        TableCopies.record(catalog.get(), name, table, false);
         isRecorded = true;
       }
       RowMapping mapping =
@@ -287,10 +292,12 @@ public final class CurrentStateTable {
     return version;
   }
 
-  private Commits loadOrCreate(List<Field> fields) {
+  private Commits loadOrCreate(List<Field> fields) throws IOException {
     Commits table = load();
     if (table == null) {
-      table = new Commits(NewTable.create(catalog.get(), name, fields, options), counters, turns);
+      table =
+          NewTable.create(
+              catalog.get(), name, fields, options, it -> new Commits(it, counters, turns));
       commits = table;
     }
     return table;

@@ -1,10 +1,12 @@
 package io.defradb.connect.iceberg.table;
 
 import io.defradb.connect.iceberg.column.Columns;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.iceberg.PartitionSpec;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
@@ -31,8 +33,13 @@ final class NewTable {
   private NewTable() {}
 
   /** Returns the new table, or the one that another writer has just created. */
-  static Table create(
-      Catalog catalog, TableIdentifier name, List<Field> fields, TableOptions options) {
+  static Commits create(
+      Catalog catalog,
+      TableIdentifier name,
+      List<Field> fields,
+      TableOptions options,
+      Function<Table, Commits> opening)
+      throws IOException {
     if (!options.isCreated()) {
       throw new UnusableTableException(
           name.toString(), "does not exist, and iceberg.tables.auto-create-enabled is false");
@@ -58,10 +65,11 @@ final class NewTable {
               .withProperty(TableCopies.NAME, name.toString())
               .withProperties(options.properties())
               .create();
-      TableCopies.record(catalog, name, table, true);
-      return table;
+      Commits commits = opening.apply(table);
+      TableCopies.record(catalog, name, commits, true);
+      return commits;
     } catch (AlreadyExistsException e) {
-      return catalog.loadTable(name);
+      return opening.apply(catalog.loadTable(name));
     }
   }
 

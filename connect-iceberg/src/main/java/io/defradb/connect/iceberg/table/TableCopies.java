@@ -1,5 +1,6 @@
 package io.defradb.connect.iceberg.table;
 
+import java.io.IOException;
 import java.util.Map;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.catalog.Catalog;
@@ -97,13 +98,19 @@ final class TableCopies {
    * @param isNew whether the writer has created the table. Copies of other tables only get a
    *     warning
    */
-  static void record(Catalog catalog, TableIdentifier name, Table table, boolean isNew) {
-    boolean needsMode =
-        addToNamespace(catalog, name, table) && (isNew || !table.properties().containsKey(ON_COPY));
-    if (needsMode || !name.toString().equals(table.properties().get(NAME))) {
-      var update = table.updateProperties().set(NAME, name.toString());
-      (needsMode ? update.set(ON_COPY, isNew ? FAIL : WARN) : update).commit();
-    }
+  static void record(Catalog catalog, TableIdentifier name, Commits commits, boolean isNew)
+      throws IOException {
+    boolean isListed = addToNamespace(catalog, name, commits.live());
+    commits.retry(
+        version -> {
+          Table table = version.table();
+          boolean needsMode = isListed && (isNew || !table.properties().containsKey(ON_COPY));
+          if (needsMode || !name.toString().equals(table.properties().get(NAME))) {
+            var update = table.updateProperties().set(NAME, name.toString());
+            (needsMode ? update.set(ON_COPY, isNew ? FAIL : WARN) : update).commit();
+          }
+          return version;
+        });
   }
 
   /** Returns whether the namespace has the table's UUID afterwards. */
