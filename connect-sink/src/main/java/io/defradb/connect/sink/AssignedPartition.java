@@ -67,6 +67,11 @@ final class AssignedPartition {
     return phase instanceof Unopened;
   }
 
+  /** Returns whether the partition has waited for the node's position since its assignment. */
+  boolean isNew() {
+    return phase instanceof Unopened unopened && unopened.next.isEmpty();
+  }
+
   /** Returns whether only the first record or a commit will show if earlier records are missing. */
   boolean isUnproven() {
     return phase instanceof Unproven;

@@ -24,6 +24,10 @@ final class RedeliveryFilter {
     records = List.copyOf(delivery);
   }
 
+  boolean isRepeating() {
+    return !records.isEmpty();
+  }
+
   /** Ends a delivery that was accepted. */
   void end() {
     records = List.of();

@@ -265,7 +265,8 @@ final class StartedSink implements AutoCloseable {
     openWaiting();
     all(AssignedPartition::isRewindDue).forEach(this::rewind);
     if (isOpening() && !records.isEmpty()) {
-      throw new RetriableException("the node has not returned its positions yet");
+      giveBack(records);
+      return;
     }
     Map<AssignedPartition, List<PendingRecord>> delivery = acceptedRecords(records);
     metrics.taken(delivery.values().stream().mapToInt(List::size).sum());
@@ -278,6 +279,21 @@ final class StartedSink implements AutoCloseable {
     arrived.forEach(AssignedPartition::arrived);
     resume(arrived);
     applyBackPressure();
+  }
+
+  /**
+   * Has records delivered again. New partitions are paused and go back, because Connect logs an
+   * error each time that it repeats a delivery.
+   */
+  private void giveBack(Collection<SinkRecord> records) {
+    Map<TopicPartition, Long> firsts = new HashMap<>();
+    records.forEach(
+        it -> firsts.putIfAbsent(PendingRecord.partition(it), it.originalKafkaOffset()));
+    if (failed.isRepeating()
+        || !List.of(ids(all(AssignedPartition::isNew))).containsAll(firsts.keySet())) {
+      throw new RetriableException("the node has not returned its positions yet");
+    }
+    context.offset(firsts);
   }
 
   private void checkContinuity(AssignedPartition partition, List<PendingRecord> records) {

@@ -262,8 +262,9 @@ class DefraSinkTaskTest {
     requestedPaths.clear();
     task.put(List.of());
     assertThat(requestedPaths).contains("pause orders-0 orders-1");
-    assertThatThrownBy(() -> task.put(List.of(record(NEW_PARTITION))))
-        .isInstanceOf(RetriableException.class);
+    SinkRecord early = record(NEW_PARTITION);
+    task.put(List.of(early));
+    assertThat(requestedPaths).contains("offset {orders-1=" + early.kafkaOffset() + "}");
     assertThat(requests).hasValue(1);
   }
 
