@@ -15,8 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -38,6 +40,10 @@ final class HubFailover implements AutoCloseable {
   private final HubGroup hubs;
   private final List<SourcePartition> sourcePartitions;
   private final Map<Map<String, ?>, Map<String, ?>> sent = new HashMap<>();
+
+  /** The feeds that the task has left with changes which the next hub may lack. */
+  private final Set<String> uncompared = new HashSet<>();
+
   private @Nullable Hub current;
   private String feedId = "";
   private long releaseAt = System.nanoTime();
@@ -82,6 +88,11 @@ final class HubFailover implements AutoCloseable {
     String fault = hubs.fault();
     if (fault != null) {
       throw new ConnectException(fault);
+    }
+    for (Hub other : hubs.responding()) {
+      if (uncompared.remove(other.feedId())) {
+        LOG.info("The hub {} has returned with its changes, so no repair is needed", other);
+      }
     }
     Hub hub = current;
     return hub != null && (hubs.isReplaceable(hub) || !hub.feedId().equals(feedId));
@@ -143,7 +154,7 @@ final class HubFailover implements AutoCloseable {
     return new Choice(hub.client(), offsets);
   }
 
-  private static Map<SourcePartition, SourceOffset> translate(
+  private Map<SourcePartition, SourceOffset> translate(
       Map<SourcePartition, SourceOffset> offsets, Hub hub, String feed)
       throws InterruptedException {
     Map<String, Map<String, List<Mark>>> marksByFeed = new HashMap<>();
@@ -160,19 +171,19 @@ final class HubFailover implements AutoCloseable {
           if (marks.isEmpty()) {
             return offset;
           }
-          warnOfUncompared(partition, offset, history, hub);
+          warnOfUncompared(offset, history, hub);
           return offset.translated(feed, seq -> Mark.translate(history, seq));
         });
     return translated;
   }
 
-  private static void warnOfUncompared(
-      SourcePartition partition, SourceOffset offset, List<Mark> history, Hub hub) {
+  private void warnOfUncompared(SourceOffset offset, List<Mark> history, Hub hub) {
     SourceOffset.Seen last = offset instanceof SourceOffset.Streaming at ? at.seen() : null;
-    if (last != null && history.stream().allMatch(mark -> mark.otherSeq() < last.seq())) {
+    if (last != null
+        && history.stream().allMatch(mark -> mark.otherSeq() < last.seq())
+        && uncompared.add(offset.feedId())) {
       LOG.warn(
-          "The topic of {} has changes that the hub {} may lack. If the former hub does not return, run defradb-compare --repair --lost-feeds {}",
-          partition,
+          "The topics have changes that the hub {} may lack. A restart of the former hub needs no action. If its store is lost, run defradb-compare --repair --lost-feeds {}",
           hub,
           offset.publishedFeedId());
     }
