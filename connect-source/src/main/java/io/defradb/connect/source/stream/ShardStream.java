@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.connect.data.Struct;
@@ -48,6 +49,8 @@ public final class ShardStream implements AutoCloseable {
   private final TransactionMonitor marks;
   private final AuxiliaryEvents auxiliaryEvents;
   private final StreamingMetrics metrics;
+  private final MovedMessages movedMessages;
+  private Set<String> movedCids = Set.of();
   private @Nullable ChangePage<Struct> held;
   private long readSeq;
   private String readTime = "";
@@ -76,6 +79,7 @@ public final class ShardStream implements AutoCloseable {
     this.metrics = metrics.streaming();
     this.onTransactionEnd = onTransactionEnd;
     this.filter = settings.filter();
+    this.movedMessages = new MovedMessages(settings);
     this.marks = new TransactionMonitor(settings);
     this.areCommits = settings.format() == OutputFormat.COMMIT;
     this.isFolded = settings.eventFormat().isFolded();
@@ -131,6 +135,7 @@ public final class ShardStream implements AutoCloseable {
     List<SourceRecord> records = new ArrayList<>(page.entries().size());
     List<Change<Struct>> transaction = new ArrayList<>();
     String feedId = offsets.values().iterator().next().publishedFeedId();
+    movedCids = movedMessages.find(page.entries());
     long id = -1;
     for (Change<Struct> entry : page.entries()) {
       long entryId = entry.place().id();
@@ -321,6 +326,7 @@ public final class ShardStream implements AutoCloseable {
     String op = change.op();
     Struct after = change.last().after();
     return filter.skippedOps().contains(op)
+        || op.equals("c") && movedCids.contains(change.last().cid())
         || filter.isUnchangedSkipped()
             && op.equals("u")
             && after != null

@@ -14,6 +14,7 @@ import io.defradb.http.Response;
 import io.defradb.json.JsonShape;
 import io.defradb.multiformats.Cid;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The HTTP endpoint {@code POST /api/v0/changes/locate}, which returns the sequence numbers that
@@ -26,7 +27,8 @@ record LocateCommitsEndpoint(FeedMarks marks) implements Endpoint {
   private static final String ANSWER_SCHEMA =
       """
       {"type":"object","properties":{"feedId":{"type":"string"},
-      "seqs":{"type":"array","items":{"type":"integer"}}}}\
+      "seqs":{"type":"array","items":{"type":"integer"}},
+      "times":{"type":"array","items":{"type":"string"}}}}\
       """;
 
   @Override
@@ -52,11 +54,12 @@ record LocateCommitsEndpoint(FeedMarks marks) implements Endpoint {
       throw new DefraException(ErrorCode.TOO_LARGE, "too many commits", "Max", COMMITS_MAX);
     }
     var json = new JsonWriter().beginObject().name("feedId").string(marks.feedId());
+    List<FeedMarks.Location> found =
+        marks.locate(cids.stream().map(Cid::fromText).toList(), docIds, call.principal());
     json.name("seqs").beginArray();
-    for (long seq :
-        marks.locate(cids.stream().map(Cid::fromText).toList(), docIds, call.principal())) {
-      json.number(seq);
-    }
+    found.forEach(it -> json.number(it.seq()));
+    json.endArray().name("times").beginArray();
+    found.forEach(it -> json.string(Objects.toString(it.time(), "")));
     return Response.json(json.endArray().endObject());
   }
 }

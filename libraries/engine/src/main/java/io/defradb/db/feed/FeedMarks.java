@@ -16,6 +16,7 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Relates this node's change feed to the feeds of its replicas, so that a reader can continue here
@@ -53,39 +55,45 @@ public final class FeedMarks {
     return feedId.get();
   }
 
-  /** Returns the sequence number of each commit; 0 if it is not applied, or not visible. */
-  public List<Long> locate(List<Cid> commits, Principal principal) {
-    return locate(commits, List.of(), principal);
+  /**
+   * The place of a commit in the log.
+   *
+   * @param seq 0 if the commit is not applied, or not visible
+   * @param time when this node has applied it; {@code null} if the log lacks its entry
+   */
+  public record Location(long seq, @Nullable Instant time) {
+    private static final Location UNKNOWN = new Location(0, null);
   }
 
   /**
-   * Also finds erasures and removed commits, with the end of the log as their number.
+   * Finds commits. Erasures and removed commits have the end of the log as their number.
    *
-   * @param docIds the document of each commit; may be empty
+   * @param docIds the document of each commit, without which removed commits are unknown; may be
+   *     empty
    */
-  public List<Long> locate(List<Cid> commits, List<DocId> docIds, Principal principal) {
+  public List<Location> locate(List<Cid> commits, List<DocId> docIds, Principal principal) {
     try (Transaction transaction = database.beginSynced()) {
       var access = new CommitAccess(transaction, principal);
-      long newest = transaction.log().newestSeq();
-      List<Long> seqs = new ArrayList<>();
+      var removed = new Location(transaction.log().newestSeq(), null);
+      List<Location> found = new ArrayList<>();
       for (int i = 0; i < commits.size(); i++) {
         Cid cid = commits.get(i);
         LogEntry entry = transaction.commits().entry(cid).orElse(null);
         if (entry != null) {
-          seqs.add(
+          found.add(
               cid.equals(entry.cid()) && entry.docId() != null && access.isVisible(entry.docId())
-                  ? entry.seq()
-                  : 0);
+                  ? new Location(entry.seq(), entry.time())
+                  : Location.UNKNOWN);
         } else {
-          seqs.add(
+          found.add(
               i < docIds.size()
                       && isRemoved(transaction, docIds.get(i), cid)
                       && access.isVisible(docIds.get(i))
-                  ? newest
-                  : 0);
+                  ? removed
+                  : Location.UNKNOWN);
         }
       }
-      return seqs;
+      return found;
     }
   }
 

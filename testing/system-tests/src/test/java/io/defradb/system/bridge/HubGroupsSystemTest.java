@@ -6,9 +6,12 @@ import static org.awaitility.Awaitility.await;
 import io.defradb.client.DefraClient;
 import io.defradb.connect.sink.DefraSinkConnector;
 import io.defradb.connect.source.DefraSourceConnector;
+import io.defradb.connect.source.transform.OutboxRouter;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -103,6 +106,59 @@ class HubGroupsSystemTest {
                 "north at north", "south at south", "west at north", "west at south");
       }
     }
+  }
+
+  @Test
+  void givenAnOutbox_whenItsDeviceBringsItToAnotherGroup_thenEachMessageIsSentOnce()
+      throws Exception {
+    TestCluster cluster = TestCluster.open();
+    String type = TestCluster.fresh("moved");
+    try (OwnNode north = OwnNode.start(cluster);
+        OwnNode south = OwnNode.start(cluster);
+        OwnNode device = OwnNode.start(cluster);
+        Topic messages = Topic.create(cluster, "outbox.event." + type, 1)) {
+      for (OwnNode node : List.of(north, south, device)) {
+        node.client.addSchema(
+            "type Outbox { aggregatetype: String aggregateid: String payload: String }");
+      }
+      cluster.addSource(
+          "Outbox",
+          Map.of(
+              "defradb.groups",
+              "north,south",
+              "defradb.group.north.url",
+              north.url,
+              "defradb.group.south.url",
+              south.url,
+              "transforms",
+              "outbox",
+              "transforms.outbox.type",
+              OutboxRouter.class.getName()));
+      device.replicateTo(north, "Outbox");
+      send(device, type, "north");
+      send(south, type, "south");
+      assertThat(messages.read(2, PATIENCE)).as("both groups stream").hasSize(2);
+      List<String> sent = new ArrayList<>(IntStream.range(0, 20).mapToObj(n -> "m" + n).toList());
+      for (String payload : sent) {
+        send(device, type, payload);
+      }
+      assertThat(messages.read(22, PATIENCE)).hasSize(22);
+
+      device.replicateTo(south, "Outbox");
+      await().atMost(PATIENCE).until(() -> south.documents("Outbox", "payload").size() == 22);
+      send(south, type, "last");
+      sent.add("last");
+
+      assertThat(messages.read(23, PATIENCE).stream().skip(2).map(it -> it.value().asText()))
+          .containsExactlyElementsOf(sent);
+    }
+  }
+
+  private static void send(OwnNode node, String type, String payload) throws InterruptedException {
+    node.client.graphql(
+        "mutation { create_Outbox(input: {aggregatetype: \"%s\", aggregateid: \"a\", payload: \"%s\"}) { _docID } }"
+            .formatted(type, payload),
+        Map.of());
   }
 
   private static boolean hasOrders(OwnNode hub) throws InterruptedException {
