@@ -1,9 +1,11 @@
 package io.defradb.connect.sink;
 
 import io.defradb.connect.settings.Version;
+import io.defradb.connect.settings.WorkerFile;
 import io.defradb.connect.sink.settings.SinkSettings;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
@@ -32,10 +34,12 @@ public final class DefraSinkTask extends SinkTask {
   @Override
   public void start(Map<String, String> given) {
     started = StartedSink.start(SinkSettings.of(given), context, reporter(given));
-    if (!given.getOrDefault(ISOLATION, "").strip().equalsIgnoreCase("read_committed")) {
+    Optional<String> level =
+        Optional.ofNullable(given.get(ISOLATION)).or(WorkerFile::isolationLevel);
+    if (!level.orElse("").strip().equalsIgnoreCase("read_committed")) {
       LOG.warn(
           "This task writes the records of aborted Kafka transactions{}: set {}=read_committed",
-          given.containsKey(ISOLATION)
+          level.isPresent()
               ? ""
               : ", unless its worker has consumer.isolation.level=read_committed",
           ISOLATION);

@@ -2,10 +2,10 @@ package io.defradb.connect.source;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.client.DefraClient;
+import io.defradb.connect.settings.WorkerFile;
 import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.SourceOffset;
 import io.defradb.connect.source.offset.SourcePartition;
-import io.defradb.connect.source.settings.WorkerFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.defradb.connect.source;
 
 import io.defradb.client.DefraClient;
+import io.defradb.connect.settings.WorkerFile;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.offset.DerivedFeeds;
 import io.defradb.connect.source.offset.SourceOffset;
@@ -8,7 +9,6 @@ import io.defradb.connect.source.offset.SourcePartition;
 import io.defradb.connect.source.offset.View;
 import io.defradb.connect.source.settings.SourceSettings;
 import io.defradb.connect.source.settings.SourceSettings.OutputFormat;
-import io.defradb.connect.source.settings.WorkerFile;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package io.defradb.connect.source;
 
 import io.defradb.client.DefraClient;
 import io.defradb.connect.settings.Version;
+import io.defradb.connect.settings.WorkerFile;
 import io.defradb.connect.source.jmx.BeanNames;
 import io.defradb.connect.source.metrics.SourceMetrics;
 import io.defradb.connect.source.notification.Notifications;
@@ -14,7 +15,6 @@ import io.defradb.connect.source.record.SchemaChangeEvents;
 import io.defradb.connect.source.record.ValueLosses;
 import io.defradb.connect.source.record.VersionSchemas;
 import io.defradb.connect.source.settings.SourceSettings;
-import io.defradb.connect.source.settings.WorkerFile;
 import io.defradb.connect.source.snapshot.IncrementalSnapshots;
 import io.defradb.connect.source.snapshot.ResentDocuments;
 import io.defradb.connect.source.snapshot.SnapshotProgress;

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.settings;
 
+import io.defradb.connect.settings.WorkerFile;
 import io.defradb.connect.source.filter.CollectionFilters;
 import io.defradb.document.JsonText;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.defradb.connect.source.settings;
 
+import io.defradb.connect.settings.WorkerFile;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;

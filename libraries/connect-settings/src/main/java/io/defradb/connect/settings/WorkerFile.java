@@ -1,4 +1,4 @@
-package io.defradb.connect.source.settings;
+package io.defradb.connect.settings;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +31,11 @@ public final class WorkerFile {
     return usesTransactions().orElse(false);
   }
 
+  /** Returns the isolation level of the worker's consumers; empty if the file is unknown. */
+  public static Optional<String> isolationLevel() {
+    return read().map(worker -> worker.getProperty("consumer.isolation.level", ""));
+  }
+
   private static Optional<Boolean> usesTransactions() {
     if (command().matches("\\S*\\.ConnectStandalone .*")) {
       return Optional.of(false); // a standalone worker ignores the setting
@@ -45,7 +50,7 @@ public final class WorkerFile {
   }
 
   /** Returns nothing if the worker was started in another way, or its file cannot be read. */
-  static Optional<Properties> read() {
+  public static Optional<Properties> read() {
     Matcher command = COMMAND.matcher(command());
     if (!command.matches()) {
       return Optional.empty();

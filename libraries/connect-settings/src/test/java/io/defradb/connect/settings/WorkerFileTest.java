@@ -1,4 +1,4 @@
-package io.defradb.connect.source.settings;
+package io.defradb.connect.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
