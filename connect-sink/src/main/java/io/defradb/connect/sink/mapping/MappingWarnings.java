@@ -6,7 +6,6 @@ import io.defradb.connect.sink.settings.SinkSettings.KeyMode;
 import io.defradb.document.FieldKind;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,16 +18,13 @@ import org.slf4j.LoggerFactory;
  */
 final class MappingWarnings {
   private static final Logger LOG = LoggerFactory.getLogger(MappingWarnings.class);
-  private static final int KEYS_MAX = 10_000;
   private static final int WARNINGS_MAX = 10_000;
 
   private final SinkSettings settings;
   private final Set<List<String>> logged = new HashSet<>();
   private final Map<String, String> firstTableByCollection = new HashMap<>();
   private final Set<String> topicsWithDeleteEvents = new HashSet<>();
-
-  /** The partitions of recent keys, by their topic, collection and key. */
-  private final Map<List<Object>, Integer> partitionByKey = new LinkedHashMap<>();
+  private final RecentKeys keys = new RecentKeys();
 
   MappingWarnings(SinkSettings settings) {
     this.settings = settings;
@@ -129,13 +125,8 @@ final class MappingWarnings {
         || !operation.increments().isEmpty()) {
       return;
     }
-    Integer partition = parsed.record().originalKafkaPartition();
-    Integer former =
-        partitionByKey.put(List.of(topic, operation.collection(), operation.key()), partition);
-    if (partitionByKey.size() > KEYS_MAX) {
-      partitionByKey.remove(partitionByKey.keySet().iterator().next());
-    }
-    if (former != null && !former.equals(partition)) {
+    if (keys.hasMoved(
+        topic, operation.collection(), operation.key(), parsed.record().originalKafkaPartition())) {
       once(
           "A key has records in several partitions of {}, so an older record can overwrite a newer"
               + " record in {}. If partitions were added during a backlog, send the current rows and"

@@ -252,7 +252,9 @@ public record SinkSettings(
   /** Replaces characters that collection names cannot have by underscores. */
   public static String collectionName(String written) {
     var name = new StringBuilder(written.length());
-    written.codePoints().forEach(it -> name.append(isNameCharacter(it) ? (char) it : '_'));
+    for (int i = 0; i < written.length(); i = written.offsetByCodePoints(i, 1)) {
+      name.append(isNameCharacter(written.charAt(i)) ? written.charAt(i) : '_');
+    }
     return name.toString();
   }
 
