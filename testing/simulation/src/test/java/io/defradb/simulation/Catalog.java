@@ -3,6 +3,7 @@ package io.defradb.simulation;
 import io.defradb.simulation.fault.DeadHubs;
 import io.defradb.simulation.fault.FullDisks;
 import io.defradb.simulation.fault.Kills;
+import io.defradb.simulation.fault.OneAccident;
 import io.defradb.simulation.fault.Partitions;
 import io.defradb.simulation.fault.PowerCuts;
 import io.defradb.simulation.fault.Reinstallations;
@@ -10,6 +11,7 @@ import io.defradb.simulation.fault.RepeatedCommits;
 import io.defradb.simulation.fault.Restores;
 import io.defradb.simulation.fault.Revocations;
 import io.defradb.simulation.fault.SlowLinks;
+import io.defradb.simulation.feature.AgedDevices;
 import io.defradb.simulation.feature.Counters;
 import io.defradb.simulation.feature.Cuts;
 import io.defradb.simulation.feature.Deletes;
@@ -53,6 +55,7 @@ import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
@@ -78,12 +81,14 @@ enum Catalog {
   NEW_FIELDS(NewFields::new, 40, 1),
   NARROWER_FLOWS(NarrowerFlows::new, 30, 1),
   EVICTIONS(Evictions::new, 45, 0),
+  AGED_DEVICES(AgedDevices::new, 50, 0),
   CUTS(Cuts::new, 45, 0),
   FETCHES(Fetches::new, 50, 2),
   ERASURES(Erasures::new, 40, 1),
 
   SINK(Sink::new, 30, 2),
 
+  ONE_ACCIDENT(OneAccident::new, 30, 0),
   KILLS(Kills::new, 60, 2),
   PARTITIONS(Partitions::new, 70, 3),
   SLOW_LINKS(SlowLinks::new, 40, 1),
@@ -107,6 +112,9 @@ enum Catalog {
   VERSION_SWITCHES(LAKE, VersionSwitches::new, 35, 2),
   MASKS(LAKE, Masks::new, 30, 1),
   LOST_TAILS(LAKE, LostTails::new, 50, 1);
+
+  private static final Set<Catalog> ACCIDENTS =
+      EnumSet.of(KILLS, FULL_DISKS, POWER_CUTS, RESTORES, DEAD_HUBS, REVOCATIONS, REINSTALLATIONS);
 
   /** The share of the seeds that choose the feature. */
   private final int percent;
@@ -148,7 +156,14 @@ enum Catalog {
   static Set<Catalog> of(long seed) {
     Set<Catalog> chosen = EnumSet.allOf(Catalog.class);
     chosen.removeIf(each -> new Dice(seed, "use " + each).below(100) >= each.percent);
-    return fitting(chosen);
+    Set<Catalog> fitting = fitting(chosen);
+    if (fitting.contains(ONE_ACCIDENT)) { // otherwise the most frequent kind would come first
+      Optional<Catalog> kind =
+          new Dice(seed, "accident").any(fitting.stream().filter(ACCIDENTS::contains));
+      fitting.removeAll(ACCIDENTS);
+      kind.ifPresent(fitting::add);
+    }
+    return fitting;
   }
 
   /** Returns the features that can run together. */
@@ -173,7 +188,10 @@ enum Catalog {
           NEW_FIELDS,
           REVOCATIONS ->
           isFleet;
-      case FORGETTING_HUBS, LAKE -> earlier.contains(SOURCE);
+      case AGED_DEVICES -> isFleet && earlier.contains(EVICTIONS);
+      case FORGETTING_HUBS -> earlier.contains(SOURCE);
+      // The judge of the tables knows only the documents of the ledger.
+      case LAKE -> earlier.contains(SOURCE) && !earlier.contains(AGED_DEVICES);
       case MOVES -> hasHistories || !earlier.contains(FILTERS);
       case EVICTIONS, RESTORES -> hasHistories;
       case DEAD_HUBS -> earlier.contains(SEVERAL_HUBS) && hasHistories;

@@ -93,6 +93,7 @@ final class Simulation {
   private void run() {
     each(Feature::prepare);
     world.trace.as("operator", world::populate);
+    each(Feature::begin);
     // The lake has its own steps, so that the other features act at the same times without it.
     List<Catalog> lots = lots(it -> !it.isOfLake());
     List<Catalog> lakeLots = lots(Catalog::isOfLake);

@@ -24,7 +24,7 @@ public final class DeadHubs implements Feature {
   @Override
   public void act() {
     if (doomed == null) {
-      doom(dice.any(world.hubs()).orElseThrow());
+      dice.any(world.hubs()).filter(any -> world.accidents.add()).ifPresent(this::doom);
     } else if (doomed.isDestroyed() && doomed.revocation().isEmpty()) {
       world.runningHubs().forEach(hub -> world.operator.revoke(hub, doomed, true));
     } else if (doomed.isDestroyed() && world.hubs().count() == 1) {
@@ -37,7 +37,7 @@ public final class DeadHubs implements Feature {
     Duration left = dice.upToSeconds(20);
     world.repairAfter(left, hub + " dies with its disk", hub::destroy);
     Member other = world.hubs().filter(each -> each != hub).findFirst().orElseThrow();
-    if (dice.oneIn(2)) {
+    if (dice.oneIn(2) && world.accidents.add()) {
       world.trace.note("%s is down for maintenance", other);
       other.kill();
       world.startAfter(left, other);

@@ -9,6 +9,7 @@ public record FullDisks(World world, Dice dice) implements Feature {
   @Override
   public void act() {
     dice.any(world.running())
+        .filter(any -> world.accidents.add())
         .ifPresent(
             member -> {
               if (world.now().toSeconds() % 2 == 0) {

@@ -14,9 +14,11 @@ public record Kills(World world, Dice dice) implements Feature {
               if (dice.oneIn(4)) {
                 world.trace.note("%s stops", member);
                 member.node.stop();
-              } else {
+              } else if (world.accidents.add()) {
                 world.trace.note("%s is killed", member);
                 member.kill();
+              } else {
+                return;
               }
               world.startAfter(dice.upToSeconds(10), member);
             });

@@ -24,6 +24,9 @@ public final class PowerCuts implements Feature {
 
   @Override
   public void act() {
+    if (!world.accidents.add()) {
+      return;
+    }
     List<Write> writes = world.ledger.writes();
     if (dice.oneIn(6)) {
       world.running().forEach(this::cut);

@@ -26,6 +26,7 @@ public record Reinstallations(World world, Dice dice) implements Feature {
     if (hub != null
         && world.members().count() < MEMBERS_MAX
         && dice.oneIn(2)
+        && world.accidents.add()
         && world.operator.revoke(hub, device, true)) {
       world.trace.note("%s loses its disk", device);
       device.destroy();
@@ -94,7 +95,7 @@ public record Reinstallations(World world, Dice dice) implements Feature {
   private void check(Copy copy, Write old, Write write, Verdict verdict) {
     var statuses = new Statuses(world);
     Member author = write.author();
-    verdict.allowAlarm(copy.type(), copy.docId());
+    verdict.allowDoubt(copy.type(), copy.docId());
     if (!copy.isDeleted()
         && isKeyed(copy.type())
         && old.values().get(Type.STATE).equals(copy.values().get(Type.STATE))

@@ -35,7 +35,7 @@ public final class Restores implements Feature {
     Member member =
         dice.any(backups.keySet().stream().filter(it -> !it.isDestroyed() && dice.oneIn(2)))
             .orElse(null);
-    if (member != null) {
+    if (member != null && world.accidents.add()) {
       restore(member, dice.oneIn(4) ? backups.get(member) : backups.remove(member));
     } else {
       dice.any(dice.oneIn(3) ? world.runningHubs() : world.running()).ifPresent(this::backUp);

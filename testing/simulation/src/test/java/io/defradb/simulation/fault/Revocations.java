@@ -25,7 +25,7 @@ public final class Revocations implements Feature {
 
   @Override
   public void act() {
-    if (world.devices().count() > 1 && dice.oneIn(2)) {
+    if (world.devices().count() > 1 && dice.oneIn(2) && world.accidents.add()) {
       Member device = dice.any(world.devices()).orElseThrow();
       dice.any(world.runningHubs())
           .ifPresent(hub -> world.operator.revoke(hub, device, dice.oneIn(2)));

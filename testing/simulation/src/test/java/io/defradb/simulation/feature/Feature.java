@@ -10,6 +10,9 @@ public interface Feature {
   /** Changes the setup before the first node starts. */
   default void prepare() {}
 
+  /** Acts once after the first nodes have started. */
+  default void begin() {}
+
   /** Does something at a step of the run. The catalog has the frequency. */
   default void act() {}
 

@@ -211,6 +211,7 @@ public final class Source implements Feature {
         verdict.fail("the events differ from the hub", "%s has %s, the table %s", hub, copy, row);
       }
     }
+    world.ledger.old.forEach(docId -> surplus.remove(docId.text()));
     surplus.removeIf(docId -> isEvicted(hub, new DocId(docId)));
     if (!surplus.isEmpty()) {
       verdict.fail("the events differ from the hub", "%s lacks %s", hub, surplus);

@@ -26,8 +26,10 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
         checkErased(write);
       } else if (!isDelivered(write)) {
         checkUndelivered(write);
-      } else if (meetsDelete(write) || mayLookLost(write)) {
+      } else if (meetsDelete(write)) {
         verdict.allowAlarm(write.type(), write.docId());
+      } else if (mayLookLost(write)) {
+        verdict.allowDoubt(write.type(), write.docId());
       } else if (wasDeleted(write.docId()) && (mayLookRepeated(write) || mayLookEqual(write))) {
         verdict.allowDeletionAlarm(write);
       }

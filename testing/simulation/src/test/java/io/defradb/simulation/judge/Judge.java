@@ -71,6 +71,7 @@ public final class Judge {
     new Convergence(world, verdict).check();
     features.accept(verdict);
     statuses.check(verdict);
+    new QuietPager(world, statuses, verdict).check();
     return verdict;
   }
 

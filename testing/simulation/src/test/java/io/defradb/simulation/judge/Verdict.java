@@ -22,6 +22,7 @@ public final class Verdict {
 
   private final List<Violation> violations = new ArrayList<>();
   private final Map<String, Set<String>> troubled = new HashMap<>();
+  private final Map<String, Set<String>> harmed = new HashMap<>();
   private final List<Allowance> allowances = new ArrayList<>();
   private final Set<String> sharedKeys = new HashSet<>();
   private final Set<Member> blocked = new HashSet<>();
@@ -37,7 +38,25 @@ public final class Verdict {
 
   /** Notes that an account may name a document, because one of its writes has had no effect. */
   public void allowAlarm(Type type, DocId docId) {
+    allowDoubt(type, docId);
+    harmed.computeIfAbsent(type.name, any -> new HashSet<>()).add(docId.text());
+  }
+
+  /** Notes that a member cannot tell whether a write of a document has had its effect. */
+  public void allowDoubt(Type type, DocId docId) {
     troubled.computeIfAbsent(type.name, any -> new HashSet<>()).add(docId.text());
+  }
+
+  /** Returns whether a document of an entry has a write without an effect. */
+  boolean isHarmed(AccountEntry entry) {
+    Set<String> docIds = harmed.getOrDefault(entry.collection(), Set.of());
+    return entry.samples().isEmpty()
+        ? isAnyHarmed()
+        : entry.samples().stream().anyMatch(docIds::contains);
+  }
+
+  boolean isAnyHarmed() {
+    return !harmed.isEmpty();
   }
 
   /** Notes that the author of a write may report that a deletion has hidden it. */

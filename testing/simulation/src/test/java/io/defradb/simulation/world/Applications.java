@@ -90,6 +90,14 @@ public final class Applications {
             () -> replica.create(USER, type.name, json(values), EncryptionChoice.NONE));
   }
 
+  /** Creates a document from before the run. */
+  public void createOld(Member member, Type type) {
+    String values =
+        json(Map.of(Type.SITE, member.site(), Type.STATE, -1 - world.ledger.old.size()));
+    world.ledger.old.add(
+        member.node.replica().create(USER, type.name, values, EncryptionChoice.NONE));
+  }
+
   public Optional<Write> update(Member member, Copy copy, Map<String, Object> values) {
     return write(
         member,

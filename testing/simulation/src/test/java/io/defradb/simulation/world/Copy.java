@@ -24,24 +24,31 @@ import org.jspecify.annotations.Nullable;
  */
 public record Copy(
     Type type, DocId docId, Set<Cid> heads, Map<String, Object> values, boolean isDeleted) {
-  /** Reads all documents of some types from a node's store. */
-  static Map<DocId, Copy> readAll(SimulatedNode node, List<Type> types) {
+  /** Reads all documents of some types from a node's store, except the old documents. */
+  static Map<DocId, Copy> readAll(SimulatedNode node, List<Type> types, Set<DocId> old) {
     Map<DocId, Copy> copies = new TreeMap<>();
     try (Transaction transaction = node.replica().database().begin(true)) {
       for (Type type : types) {
         transaction
             .catalog()
             .activeByName(type.name)
-            .ifPresent(version -> read(transaction, type, version, copies));
+            .ifPresent(version -> read(transaction, type, version, old, copies));
       }
     }
     return copies;
   }
 
   private static void read(
-      Transaction transaction, Type type, CollectionVersion version, Map<DocId, Copy> copies) {
+      Transaction transaction,
+      Type type,
+      CollectionVersion version,
+      Set<DocId> old,
+      Map<DocId, Copy> copies) {
     try (DocumentCursor cursor = transaction.documents(Principal.NODE).scan(version, null, true)) {
       for (StoredDocument next = cursor.next(); next != null; next = cursor.next()) {
+        if (old.contains(next.docId())) {
+          continue;
+        }
         Map<String, Object> values = values(version, next, type.fields.keySet());
         Set<Cid> heads =
             new TreeSet<>(transaction.commits().tip(version, next.docId()).orElseThrow().heads());

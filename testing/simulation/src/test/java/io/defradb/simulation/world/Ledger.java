@@ -22,6 +22,9 @@ import java.util.stream.Collectors;
  * which writes a copy contains without the product's merge code and without its account.
  */
 public final class Ledger {
+  /** The documents from before the run, of which the ledger has no writes. */
+  public final Set<DocId> old = new HashSet<>();
+
   private final List<Write> writes = new ArrayList<>();
   private final Map<DocId, List<Write>> byDocument = new LinkedHashMap<>();
   private final Map<DocId, Map<Cid, Duration>> commits = new HashMap<>();

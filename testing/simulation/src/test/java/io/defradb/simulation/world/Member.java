@@ -276,6 +276,10 @@ public final class Member {
     }
     copies = null;
     for (LogEntry entry : node.replica().log(journal.position())) {
+      if (world.ledger.old.contains(entry.docId())) {
+        journal.add(entry); // it is logged again if it is fetched after its marker has expired
+        continue;
+      }
       if (!journal.add(entry)
           && !revealsFields(entry)
           && !setsTotal(entry)
@@ -406,7 +410,7 @@ public final class Member {
   /** Returns the documents that the running node stores now. */
   public Map<DocId, Copy> copies() {
     if (copies == null || !copiesTime.equals(world.now())) {
-      copies = Copy.readAll(node, world.setup.types);
+      copies = Copy.readAll(node, world.setup.types, world.ledger.old);
       copiesTime = world.now();
       copies.values().forEach(this::followSummaries);
     }

@@ -89,6 +89,7 @@ public final class Setup {
       rules
           .append("  - {collection: " + type)
           .append(evictAfterSeconds > 0 ? ", evictAfter: " + evictAfterSeconds + "s" : "")
+          .append(type.hasSizeLimit ? ", maxSize: 1MB" : "")
           .append(keepHistory > 0 ? ", keepHistory: " + keepHistory : "")
           .append(confirmations > 0 ? ", confirmations: " + confirmations + "}\n" : "}\n");
     }

@@ -37,6 +37,9 @@ public final class Type {
   /** Whether devices receive only the documents that they use. */
   public boolean isOnDemand;
 
+  /** Whether devices keep at most 1 MB of it. */
+  public boolean hasSizeLimit;
+
   /** Whether all features may change its documents, and not only the one that has added it. */
   public boolean isShared = true;
 

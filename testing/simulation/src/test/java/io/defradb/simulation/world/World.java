@@ -22,6 +22,7 @@ public final class World {
   public final Ledger ledger = new Ledger();
   public final Applications applications = new Applications(this);
   public final Operator operator = new Operator(this);
+  public final Accidents accidents = new Accidents(this::now);
   final long seed;
   private final List<Member> members = new ArrayList<>();
   private final List<Runnable> repairs = new ArrayList<>();
