@@ -3,7 +3,9 @@ package io.defradb.fleet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.db.account.Reason;
+import io.defradb.replication.Note;
 import io.defradb.replication.Problem;
+import io.defradb.replication.WarningCause;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +18,8 @@ class StatusPageTest {
     Stream<String> labels =
         Stream.concat(
             Stream.of(Reason.values()).map(Reason::label),
-            Stream.of(Problem.Cause.values()).map(Problem.Cause::label));
+            Stream.<WarningCause>concat(Stream.of(Problem.Cause.values()), Stream.of(Note.values()))
+                .map(WarningCause::label));
 
     assertThat(Files.readAllLines(Path.of("../../docs/reference/status.md")))
         .filteredOn(line -> line.startsWith("#"))

@@ -19,7 +19,7 @@ public record Problem(
       "Fetch the document with `p2p document sync` and write again. In a fleet, write a type that only flows up at a hub";
 
   /** The kind of a problem. Its label is stored and sent to peers. */
-  public enum Cause {
+  public enum Cause implements WarningCause {
     UNREACHABLE(Effect.UNDELIVERED),
     OTHER_PEER(Effect.UNDELIVERED),
     CLONED_PEER(Effect.UNDELIVERED),
@@ -51,7 +51,12 @@ public record Problem(
       return effect;
     }
 
-    /** Returns the name in the status, the log and metrics, such as {@code missing_key}. */
+    @Override
+    public boolean isLasting() {
+      return this == UNIQUE_INDEX;
+    }
+
+    @Override
     public String label() {
       return name().toLowerCase(Locale.ROOT);
     }

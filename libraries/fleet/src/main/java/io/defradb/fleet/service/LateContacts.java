@@ -14,6 +14,7 @@ import io.defradb.fleet.state.FleetStore;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LogBatch;
 import io.defradb.replication.LoggedCollection;
+import io.defradb.replication.Note;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -35,7 +36,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * warns of the documents whose changes the member has delivered in that time. Thread-safe.
  */
 final class LateContacts implements AutoCloseable {
-  private static final String CAUSE = "after_revocation";
   private static final String DETAIL =
       "a member may have delivered changes after its revocation, of which this hub did not know"
           + " yet. They stay, so review the documents. Member: ";
@@ -182,7 +182,12 @@ final class LateContacts implements AutoCloseable {
     String detail = DETAIL + history(peer).name();
     LoggedCollection.active(transaction, entry)
         .ifPresent(
-            it -> links.warn(CAUSE, it.name(), Objects.requireNonNull(entry.docId()), detail));
+            it ->
+                links.warn(
+                    Note.AFTER_REVOCATION,
+                    it.name(),
+                    Objects.requireNonNull(entry.docId()),
+                    detail));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Note;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.check.Inquiry;
@@ -169,7 +170,7 @@ record HostPushTarget(
   }
 
   @Override
-  public void warn(String cause, String collection, DocId docId, String detail) {
-    warnings.add(cause, collection, docId.text(), detail, Warnings.Lifetime.LASTING, Cure.NONE);
+  public void warn(Note cause, String collection, DocId docId, String detail) {
+    warnings.add(cause, collection, docId.text(), detail, Cure.NONE);
   }
 }

@@ -12,10 +12,10 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
+import io.defradb.replication.Note;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Warning;
 import io.defradb.replication.gate.problem.Cure;
-import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.job.account.Accounting;
 import io.defradb.replication.job.antientropy.HeadReports;
 import io.defradb.replication.job.check.PeerChecks;
@@ -128,10 +128,9 @@ public final class LinkServices {
     return receiving.warnings.list();
   }
 
-  /** Adds a document to a warning that stays until it is acknowledged. Does not block. */
-  public void warn(String cause, String collection, DocId docId, String detail) {
-    receiving.warnings.add(
-        cause, collection, docId.text(), detail, Warnings.Lifetime.LASTING, Cure.NONE);
+  /** Adds a document to a warning. Does not block. */
+  public void warn(Note cause, String collection, DocId docId, String detail) {
+    receiving.warnings.add(cause, collection, docId.text(), detail, Cure.NONE);
   }
 
   /**

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.FlowSettings;
+import io.defradb.replication.Note;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.Views;
@@ -79,5 +80,5 @@ public interface PlainTarget extends PushTarget {
   }
 
   @Override
-  default void warn(String cause, String collection, DocId docId, String detail) {}
+  default void warn(Note cause, String collection, DocId docId, String detail) {}
 }

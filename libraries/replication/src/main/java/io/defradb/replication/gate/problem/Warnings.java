@@ -12,6 +12,7 @@ import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Warning;
+import io.defradb.replication.WarningCause;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
@@ -61,14 +62,6 @@ public final class Warnings {
 
   private long additions;
 
-  /** How long a warning is shown, unless its documents are cured. */
-  public enum Lifetime {
-    /** It ends a day after its last document, because nothing has to be done. */
-    PASSING,
-    /** It stays until an operator acknowledges it. */
-    LASTING
-  }
-
   private record Key(String cause, String collection) {}
 
   /** A remembered document. {@code addition} differs each time that it is added. */
@@ -81,7 +74,7 @@ public final class Warnings {
     final Map<String, Named> named = new LinkedHashMap<>();
     long unnamed;
     String detail = "";
-    Lifetime lifetime = Lifetime.PASSING;
+    boolean isLasting;
     Instant last;
 
     Kept(Key key, Instant since) {
@@ -130,8 +123,8 @@ public final class Warnings {
    * Does not block.
    */
   public synchronized void add(
-      String cause, String collection, String docId, String detail, Lifetime lifetime, Cure cure) {
-    Kept entry = touch(cause, collection, lifetime);
+      WarningCause cause, String collection, String docId, String detail, Cure cure) {
+    Kept entry = touch(cause, collection);
     Named known = entry.named.get(docId);
     boolean isNew =
         known == null
@@ -155,21 +148,23 @@ public final class Warnings {
   }
 
   /** Adds documents whose collections and DocIDs are not known. Does not block. */
-  public synchronized void add(String cause, long count, String detail, Lifetime lifetime) {
-    Kept entry = touch(cause, "", lifetime);
+  public synchronized void add(WarningCause cause, long count, String detail) {
+    Kept entry = touch(cause, "");
     entry.unnamed += count;
     entry.detail = detail;
     saves.request(SAVE_DELAY);
   }
 
   /** Returns the entry of a warning, which it creates or prolongs. */
-  private Kept touch(String cause, String collection, Lifetime lifetime) {
+  private Kept touch(WarningCause cause, String collection) {
     removeExpired();
-    boolean fits = kept.containsKey(new Key(cause, collection)) || kept.size() < COLLECTIONS_MAX;
+    boolean fits =
+        kept.containsKey(new Key(cause.label(), collection)) || kept.size() < COLLECTIONS_MAX;
     Instant now = clock.instant();
     Kept entry =
-        kept.computeIfAbsent(new Key(cause, fits ? collection : ""), it -> new Kept(it, now));
-    entry.lifetime = lifetime;
+        kept.computeIfAbsent(
+            new Key(cause.label(), fits ? collection : ""), it -> new Kept(it, now));
+    entry.isLasting = cause.isLasting();
     entry.last = now;
     return entry;
   }
@@ -232,16 +227,14 @@ public final class Warnings {
 
   private void removeExpired() {
     Instant limit = clock.instant().minus(PASSING_LIFETIME);
-    kept.values().removeIf(it -> it.lifetime == Lifetime.PASSING && it.last.isBefore(limit));
+    kept.values().removeIf(it -> !it.isLasting && it.last.isBefore(limit));
   }
 
   /** Returns the warnings, with those that need an operator first. Does not block. */
   public synchronized List<Warning> list() {
     removeExpired();
     Stream<Warning> ofDocuments =
-        kept.values().stream()
-            .sorted(Comparator.comparing(it -> it.lifetime != Lifetime.LASTING))
-            .map(Kept::warning);
+        kept.values().stream().sorted(Comparator.comparing(it -> !it.isLasting)).map(Kept::warning);
     return Stream.concat(strayLenses.values().stream(), ofDocuments).toList();
   }
 
@@ -287,7 +280,7 @@ public final class Warnings {
         out.text(named.docId).varint(named.cure.kind().ordinal()).text(named.cure.subject());
       }
       out.varint(entry.unnamed).text(entry.detail);
-      out.bool(entry.lifetime == Lifetime.LASTING).varint(entry.last.getEpochSecond());
+      out.bool(entry.isLasting).varint(entry.last.getEpochSecond());
     }
     return out.toBytes();
   }
@@ -301,7 +294,7 @@ public final class Warnings {
     }
     entry.unnamed = in.varint();
     entry.detail = in.text();
-    entry.lifetime = in.bool() ? Lifetime.LASTING : Lifetime.PASSING;
+    entry.isLasting = in.bool();
     entry.last = Instant.ofEpochSecond(in.varint());
     return entry;
   }

@@ -17,6 +17,7 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.Note;
 import io.defradb.replication.gate.ErasureRules;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.problem.Cure;
@@ -218,13 +219,12 @@ record JournalFollower(
 
       if (rules().countUnsettled(receipt) > 0) {
         warnings.add(
-            "erasure_rejected",
+            Note.ERASURE_REJECTED,
             order.collection(),
             order.docIds().get(accepted.nextClearBit(0)).text(),
             "this node does not obey an order of "
                 + signer
                 + " to erase it and possibly others. `erase export` on a node that has obeyed, and `erase import`, carry the order out",
-            Warnings.Lifetime.PASSING,
             new Cure(Cure.Kind.ERASED));
       }
       if (isSettled && rules().countUnsettled(receipt) > 0) {

@@ -5,6 +5,7 @@ import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.Note;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ final class ForgottenDocuments {
     }
     boolean isWithheld = last.seq() <= limits.earlier.confirmedSeq();
     target.warn(
-        isWithheld ? "not_pushed_again" : "pushed_again",
+        isWithheld ? Note.NOT_PUSHED_AGAIN : Note.PUSHED_AGAIN,
         collection.name(),
         docId,
         "The peer " + peer + (isWithheld ? WITHHELD : REPEATED));

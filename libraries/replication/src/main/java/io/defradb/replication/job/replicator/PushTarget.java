@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Note;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.pacing.FlowPacer;
@@ -80,7 +81,7 @@ public interface PushTarget {
   CompletionStage<Optional<Instant>> unmarkedUntil(PeerId peer, String collectionId);
 
   /** Names a document in the node's status until an operator acknowledges it. */
-  void warn(String cause, String collection, DocId docId, String detail);
+  void warn(Note cause, String collection, DocId docId, String detail);
 
   /** Returns whether the peer currently accepts {@link #pushAll}. */
   boolean takesBatches(PeerId peer);

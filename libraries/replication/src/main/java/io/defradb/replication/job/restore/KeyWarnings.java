@@ -4,6 +4,7 @@ import io.defradb.db.Database;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Note;
 import io.defradb.replication.gate.check.Copy;
 import io.defradb.replication.gate.check.Inquiry;
 import io.defradb.replication.gate.digest.ChainHeads;
@@ -23,11 +24,10 @@ public record KeyWarnings(Database database, Warnings warnings, CheckClient chec
 
   void forgotten(CollectionVersion collection, DocId docId) {
     warnings.add(
-        "key_forgotten",
+        Note.KEY_FORGOTTEN,
         collection.name(),
         docId.text(),
         "This node has written a key whose marker had expired, and has treated it as new. Defaults, nulls, counter totals, versions, skipped rows and encryption did not take the earlier document into account. If the peer has evicted that document, its values can still count. Check the document, and raise the size limit",
-        Warnings.Lifetime.LASTING,
         Cure.NONE);
   }
 
@@ -46,7 +46,7 @@ public record KeyWarnings(Database database, Warnings warnings, CheckClient chec
 
   private void unchecked(CollectionVersion collection, DocId docId, String cause, String remedy) {
     warnings.add(
-        "key_unchecked",
+        Note.KEY_UNCHECKED,
         collection.name(),
         docId.text(),
         "This node no longer knows which keys it has written, and "
@@ -54,7 +54,6 @@ public record KeyWarnings(Database database, Warnings warnings, CheckClient chec
             + ". If the key was written before, its older values can win there. "
             + remedy
             + ", or choose write-once",
-        Warnings.Lifetime.PASSING,
         Cure.NONE);
   }
 

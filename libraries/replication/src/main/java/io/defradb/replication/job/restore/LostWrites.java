@@ -170,7 +170,6 @@ public record LostWrites(
 
   /** Adds a document to the node's note of lost writes. */
   void warn(String collection, String docId, String detail, Cure cure) {
-    warnings.add(
-        Cause.LOST_WRITE.label(), collection, docId, detail, Warnings.Lifetime.PASSING, cure);
+    warnings.add(Cause.LOST_WRITE, collection, docId, detail, cure);
   }
 }

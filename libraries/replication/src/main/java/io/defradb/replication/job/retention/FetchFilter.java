@@ -9,6 +9,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
+import io.defradb.replication.Note;
 import io.defradb.replication.Warning;
 import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
@@ -40,7 +41,6 @@ import org.jspecify.annotations.Nullable;
 public record FetchFilter(
     DocumentReturns returns, @Nullable Warnings warnings, InstantSource clock, boolean isOwn)
     implements DocumentFetcher {
-  private static final String NOT_FETCHED = "not_fetched";
   private static final int COUNTED_MAX = 1_000;
 
   /** Fetches the documents that this node has not forgotten. The others are SKIPPED. */
@@ -95,7 +95,9 @@ public record FetchFilter(
     long counted =
         warnings.list().stream()
             .filter(
-                it -> it.cause().equals(NOT_FETCHED) && it.collection().equals(collection.name()))
+                it ->
+                    it.cause().equals(Note.NOT_FETCHED.label())
+                        && it.collection().equals(collection.name()))
             .mapToLong(Warning::count)
             .sum();
     old.stream()
@@ -103,11 +105,10 @@ public record FetchFilter(
         .forEach(
             document ->
                 warnings.add(
-                    NOT_FETCHED,
+                    Note.NOT_FETCHED,
                     collection.name(),
                     document.docId(),
                     "A peer has documents that are older than this node's expired markers. This node has evicted them or has never had them, and has not fetched them. If it needs them, run p2p document sync. At most 1,000 are counted",
-                    Warnings.Lifetime.LASTING,
                     Cure.NONE));
   }
 

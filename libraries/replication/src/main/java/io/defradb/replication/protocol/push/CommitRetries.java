@@ -7,6 +7,7 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.Note;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -134,11 +135,10 @@ final class CommitRetries {
           .addKeyValue("Count", dropped)
           .log("Dropped pending commits that no peer could provide");
       warnings.add(
-          "dropped_commits",
+          Note.DROPPED_COMMITS,
           dropped,
           "this node has given up commits whose blocks no peer could provide. Compare it with its"
-              + " peers by `p2p compare`",
-          Warnings.Lifetime.LASTING);
+              + " peers by `p2p compare`");
     }
     return roundRobin.next(PendingCommit.Reason.BLOCKS, RetryRoundRobin.LENGTH);
   }

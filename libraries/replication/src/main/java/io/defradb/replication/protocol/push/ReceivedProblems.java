@@ -139,13 +139,10 @@ final class ReceivedProblems {
 
   private void warn(Problem problem, Cure cure) {
     warnings.add(
-        problem.cause().label(),
+        problem.cause(),
         problem.collection(),
         problem.docId(),
         problem.detail() + (problem.field().isEmpty() ? "" : ". Field: " + problem.field()),
-        problem.cause() == Cause.UNIQUE_INDEX
-            ? Warnings.Lifetime.LASTING
-            : Warnings.Lifetime.PASSING,
         cure);
   }
 

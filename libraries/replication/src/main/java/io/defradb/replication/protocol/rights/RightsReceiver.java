@@ -8,6 +8,7 @@ import io.defradb.db.merge.FirstCommit;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
+import io.defradb.replication.Note;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.ProposedRights;
 import io.defradb.replication.gate.RightsEntry;
@@ -18,7 +19,6 @@ import io.defradb.schema.CollectionVersion;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -145,20 +145,25 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
           result.collection,
           docId.text(),
           describe(result.outcome),
-          result.outcome == Outcome.DEFERRED
-              ? Warnings.Lifetime.PASSING
-              : Warnings.Lifetime.LASTING,
           result.cure);
     }
   }
 
-  private static String cause(Outcome outcome) {
-    return "rights_" + outcome.name().toLowerCase(Locale.ROOT);
+  private static Note cause(Outcome outcome) {
+    return switch (outcome) {
+      case OTHER_OWNER -> Note.RIGHTS_OTHER_OWNER;
+      case PUBLIC_HERE -> Note.RIGHTS_PUBLIC_HERE;
+      case UNTRUSTED -> Note.RIGHTS_UNTRUSTED;
+      case OPENS_FIELD -> Note.RIGHTS_OPENS_FIELD;
+      case TOO_LARGE -> Note.RIGHTS_TOO_LARGE;
+      case REVOKED_ELSEWHERE -> Note.RIGHTS_REVOKED_ELSEWHERE;
+      default -> Note.RIGHTS_DEFERRED;
+    };
   }
 
   /** Stores rights that were deferred, and ends their warning. */
   void receiveDeferred(PeerId peer, CollectionVersion collection, RightsEntry entry) {
-    warnings.remove(cause(Outcome.DEFERRED), collection.name(), entry.docId().text());
+    warnings.remove(Note.RIGHTS_DEFERRED.label(), collection.name(), entry.docId().text());
     receive(peer, List.of(entry));
   }
 

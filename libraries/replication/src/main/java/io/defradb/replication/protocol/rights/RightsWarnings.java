@@ -3,11 +3,11 @@ package io.defradb.replication.protocol.rights;
 import io.defradb.cache.LruMap;
 import io.defradb.document.DocId;
 import io.defradb.logging.Loggers;
+import io.defradb.replication.Note;
 import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -27,15 +27,21 @@ final class RightsWarnings {
 
   /** The state of a document whose commits a peer has delivered. */
   enum Kind {
-    CLOSED("Received documents without their rights. They are closed until these arrive"),
+    CLOSED(
+        Note.RIGHTS_CLOSED,
+        "Received documents without their rights. They are closed until these arrive"),
     PUBLIC(
+        Note.RIGHTS_PUBLIC,
         "Received documents from a peer that does not say whether they are protected. They are public on this node"),
     STORED(
+        Note.RIGHTS_STORED,
         "Stored documents of a collection with a policy came without their rights. They are public on this node");
 
+    private final Note note;
     private final String message;
 
-    Kind(String message) {
+    Kind(Note note, String message) {
+      this.note = note;
       this.message = message;
     }
   }
@@ -62,11 +68,10 @@ final class RightsWarnings {
     boolean isWarned = (wasAffected == null || wasAffected) && isAffected.getAsBoolean();
     if (isWarned) {
       status.add(
-          "rights_" + kind.name().toLowerCase(Locale.ROOT),
+          kind.note,
           collection.name(),
           docId.text(),
           kind.message,
-          kind == Kind.CLOSED ? Warnings.Lifetime.PASSING : Warnings.Lifetime.LASTING,
           kind == Kind.CLOSED ? new Cure(Cure.Kind.OPENED) : Cure.NONE);
     }
     boolean isFirst;
