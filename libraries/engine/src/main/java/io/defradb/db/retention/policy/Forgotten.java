@@ -87,6 +87,11 @@ public final class Forgotten {
     return has(Cause.TRUNCATION) || has(Cause.DROP);
   }
 
+  /** Returns whether markers of keys have expired, so that a key may be created a second time. */
+  public boolean hasExpiredKeys() {
+    return collection.identity().hasKey() && records.hasLastingExpired();
+  }
+
   /** Returns whether documents were ever evicted after a confirmation. */
   public boolean hasEvictedConfirmed() {
     return records.get(Figure.EVICTED_DOCUMENTS) > 0;

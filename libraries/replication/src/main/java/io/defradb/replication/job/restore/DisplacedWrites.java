@@ -38,7 +38,32 @@ record DisplacedWrites(
   private static final int SEARCHED_MAX = 100_000;
 
   /** A block of a field, with the entry of the commit that has stored it. */
-  record Written(Cid block, LogEntry entry) {}
+  private record Written(Cid block, LogEntry entry) {}
+
+  /**
+   * The block of this node's last write of a field, which a returned commit has displaced.
+   *
+   * @param isLater whether the write is certainly later than the returned commits
+   */
+  record Displaced(Cid block, boolean isLater) {}
+
+  /**
+   * Returns the displaced write of a field.
+   *
+   * @param restoredSeq the log position up to which all writes are older than this node's own lost
+   *     commits
+   * @param startSeq the end of the log when the node started
+   */
+  Optional<Displaced> find(CommitReader.FieldHeads field, long restoredSeq, long startSeq) {
+    return localHead(field.heads())
+        .map(block -> new Displaced(block, true))
+        .or(
+            () ->
+                replaced(field, restoredSeq)
+                    .map(
+                        it ->
+                            new Displaced(it.block, isLatest(it.entry, field.heads(), startSeq))));
+  }
 
   /**
    * Returns the head that this node has written, if all others are its own returned commits. A
@@ -79,11 +104,8 @@ record DisplacedWrites(
   /**
    * Returns this node's last write of a field, if a lost commit follows it or has displaced it in a
    * summary.
-   *
-   * @param restoredSeq the log position up to which all writes are older than this node's own lost
-   *     commits
    */
-  Optional<Written> replaced(CommitReader.FieldHeads field, long restoredSeq) {
+  private Optional<Written> replaced(CommitReader.FieldHeads field, long restoredSeq) {
     long afterSeq = signers.size() > 1 && !self.equals(tip.signer()) ? 0 : restoredSeq;
     return summarized(field)
         .filter(write -> write.entry.seq() > afterSeq)
@@ -151,10 +173,8 @@ record DisplacedWrites(
    * Returns whether a replaced write is certainly later than all heads of its field. A write of an
    * earlier run may have been part of the restored copy. A write that follows returned commits may
    * be a repetition, which is as old as its original.
-   *
-   * @param startSeq the end of the log when the node started
    */
-  boolean isLatest(LogEntry write, List<Cid> heads, long startSeq) {
+  private boolean isLatest(LogEntry write, List<Cid> heads, long startSeq) {
     var own = new OwnCommits(commits);
     boolean isNew =
         write.seq() > startSeq

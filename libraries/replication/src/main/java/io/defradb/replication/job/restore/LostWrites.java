@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -136,20 +136,21 @@ public record LostWrites(
         if (place < 0 || collection.fields().get(place).crdt().isCounter()) {
           continue;
         }
-        Function<Cid, Optional<Value>> unlessShown =
-            block ->
-                Optional.of(value(transaction, collection, place, block))
-                    .filter(value -> !value.equals(document.value(place)));
-        Optional<Cid> written = displaced.localHead(field.heads());
-        DisplacedWrites.Written replaced = displaced.replaced(field, afterSeq).orElse(null);
-        if (written.isEmpty() && replaced != null) {
-          if (displaced.isLatest(replaced.entry(), field.heads(), startSeq)) {
-            written = Optional.of(replaced.block());
-          } else if (collection.isSecret(name) || unlessShown.apply(replaced.block()).isPresent()) {
-            warn(collection.name(), docId.text(), REPLACED, Cure.NONE);
-          }
+        DisplacedWrites.Displaced write = displaced.find(field, afterSeq, startSeq).orElse(null);
+        if (write == null) {
+          continue;
         }
-        written.flatMap(unlessShown).ifPresent(value -> lost.put(name, value));
+        Supplier<Value> written = () -> value(transaction, collection, place, write.block());
+        WriteFate fate =
+            WriteFate.of(
+                write.isLater(),
+                collection.isSecret(name),
+                () -> written.get().equals(document.value(place)));
+        if (fate == WriteFate.WRITE_AGAIN) {
+          lost.put(name, written.get());
+        } else if (fate == WriteFate.REPORT) {
+          warn(collection.name(), docId.text(), REPLACED, Cure.NONE);
+        }
       }
       if (!lost.isEmpty()) {
         transaction.writer(Principal.NODE).forCopies().update(collection, docId, lost);

@@ -3,10 +3,8 @@ package io.defradb.replication.job.restore;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
@@ -46,14 +44,8 @@ import java.util.function.Consumer;
  * like any others, so the node finds them in its log by their signatures, and passes them to {@link
  * LostWrites}. A hub also passes them to {@link ReturnedDeletions}, and warns of a write that stays
  * displaced or that {@link ReplacedWrites} finds. Thread-safe and non-blocking.
- *
- * <pre>
- * 'e' -> the position up to which the log is examined, and the {@link RestorePoint}, in the space
- *        of replicators
- * </pre>
  */
 public final class MemberWrites {
-  private static final byte[] KEY = {'e'};
   private static final Duration DELAY = Duration.ofMillis(250);
 
   private final Database database;
@@ -89,11 +81,7 @@ public final class MemberWrites {
     this.deletions = recovery.deletions();
     this.task = scheduler.task("Looking for displaced writes", Backoff.LOCAL, () -> run().now());
     long newest = database.read(transaction -> transaction.log().newestSeq());
-    ByteSource in =
-        database
-            .read(it -> Optional.ofNullable(it.local().get(Space.REPLICATOR, KEY)))
-            .map(ByteSource::new)
-            .orElse(null);
+    ByteSource in = database.read(it -> new RecoveryRecords(it.local()).member()).orElse(null);
     stored = in == null ? -1 : in.varint();
     position = in == null ? newest : Math.min(stored, newest);
     var start = new RestorePoint(feedId, newest, false, clock.instant());
@@ -253,9 +241,9 @@ public final class MemberWrites {
 
   /** Stores the position, unless the disk is full. The next start then reads more entries. */
   private void store(long seq) {
-    byte[] value = restore.write(new ByteSink().varint(seq)).toBytes();
     try {
-      ConflictRetry.OWN.commit(database, it -> it.local().put(Space.REPLICATOR, KEY, value));
+      ConflictRetry.OWN.commit(
+          database, it -> new RecoveryRecords(it.local()).setMember(seq, restore));
       stored = seq;
     } catch (DefraException failure) {
       if (failure.code() != ErrorCode.STORAGE_FULL) {

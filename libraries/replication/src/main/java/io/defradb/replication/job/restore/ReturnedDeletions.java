@@ -3,14 +3,10 @@ package io.defradb.replication.job.restore;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
@@ -28,14 +24,9 @@ import java.util.function.Consumer;
  * deletion follows all of its commits in both cases. A commit of the copy is older than the
  * deletion, and nothing is lost. A commit since the restore is a new write, which only equals an
  * earlier one. Thread-safe; its methods use the store.
- *
- * <pre>
- * 'b' -> the end of the log at the first start since the last recovery, in the space of replicators
- * </pre>
  */
 final class ReturnedDeletions {
   private static final List<Reason> REASONS = List.of(Reason.DELETED_ID, Reason.DELETED_DOCUMENT);
-  private static final byte[] START_KEY = {'b'};
 
   private final Database database;
 
@@ -56,22 +47,20 @@ final class ReturnedDeletions {
 
   /** Returns the end of the log at the first start since the last recovery. */
   static long copySeq(Transaction transaction, long startSeq) {
-    byte[] stored = transaction.local().get(Space.REPLICATOR, START_KEY);
-    return stored == null ? startSeq : new ByteSource(stored).varint();
+    return new RecoveryRecords(transaction.local()).firstStart().orElse(startSeq);
   }
 
   /** Stores the start, because the node may be restarted before it reaches a peer. */
   synchronized void begin() {
     if (!hasBegun && !hasEnded) {
-      byte[] start = new ByteSink().varint(copySeq).toBytes();
-      hasBegun = write(local -> local.put(Space.REPLICATOR, START_KEY, start));
+      hasBegun = write(records -> records.setFirstStart(copySeq));
     }
   }
 
   /** Deletes the stored start, because a peer has returned all that was lost. */
   synchronized void end() {
     if (!hasEnded) {
-      hasEnded = write(local -> local.delete(Space.REPLICATOR, START_KEY));
+      hasEnded = write(RecoveryRecords::removeFirstStart);
     }
   }
 
@@ -80,9 +69,10 @@ final class ReturnedDeletions {
   }
 
   /** Returns false if the disk is full. */
-  private boolean write(Consumer<LocalState> change) {
+  private boolean write(Consumer<RecoveryRecords> change) {
     try {
-      ConflictRetry.OWN.commit(database, transaction -> change.accept(transaction.local()));
+      ConflictRetry.OWN.commit(
+          database, transaction -> change.accept(new RecoveryRecords(transaction.local())));
       return true;
     } catch (DefraException failure) {
       if (failure.code() != ErrorCode.STORAGE_FULL) {

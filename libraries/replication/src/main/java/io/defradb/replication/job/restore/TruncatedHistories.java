@@ -2,13 +2,10 @@ package io.defradb.replication.job.restore;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.retention.RetentionPeers;
 import io.defradb.db.retention.policy.Forgotten;
@@ -56,16 +53,10 @@ import java.util.stream.Collectors;
  * few of those are listed, so all stored documents of the collection are examined once one has lost
  * for this reason. A creation that equals the earlier one gives no such sign, so the device also
  * asks a hub about each key that it creates. Thread-safe.
- *
- * <pre>
- * 't' -> the position up to which the creations in the log are examined, in the space of replicators
- * </pre>
  */
 public final class TruncatedHistories {
   private static final Backoff BACKOFF =
       Backoff.doubling(Duration.ofSeconds(10), Duration.ofMinutes(10));
-
-  private static final byte[] KEY = {'t'};
 
   private final Host host;
   private final CommitReturn commitReturn;
@@ -121,8 +112,7 @@ public final class TruncatedHistories {
   }
 
   private static boolean hasExpiredKeys(Transaction transaction, CollectionVersion collection) {
-    return collection.identity().hasKey()
-        && new RetentionRecords(transaction, collection).hasLastingExpired();
+    return new Forgotten(transaction, collection).hasExpiredKeys();
   }
 
   /** Returns whether keys go to keepers, although this node has no replicator that it could ask. */
@@ -164,8 +154,7 @@ public final class TruncatedHistories {
   }
 
   private static long position(Transaction transaction) {
-    byte[] stored = transaction.local().get(Space.REPLICATOR, KEY);
-    return stored == null ? 0 : new ByteSource(stored).varint();
+    return new RecoveryRecords(transaction.local()).examinedCreations();
   }
 
   /** Returns whether this node has created a key that it may have had, and has asked no hub yet. */
@@ -234,8 +223,9 @@ public final class TruncatedHistories {
           if (!peers.stream().allMatch(host::isConnected)) {
             return Outcome.RETRY;
           }
-          byte[] position = new ByteSink().varint(batch.lastSeq()).toBytes();
-          ConflictRetry.OWN.commit(database, it -> it.local().put(Space.REPLICATOR, KEY, position));
+          ConflictRetry.OWN.commit(
+              database,
+              it -> new RecoveryRecords(it.local()).setExaminedCreations(batch.lastSeq()));
           return batch.isFull() ? Outcome.AGAIN : Outcome.DONE;
         },
         workers);
