@@ -36,7 +36,6 @@ record MemberRetention(Retention retention, FleetStore store) {
    * collection is left without a policy, the other rules are applied, and the error is thrown.
    */
   void apply(FleetState state, Member self, Description description) {
-    List<String> keepers = keepers(state, self);
     Map<String, RetentionRule> rules = new TreeMap<>();
     description
         .retention(self.role(), self.labels())
@@ -53,6 +52,7 @@ record MemberRetention(Retention retention, FleetStore store) {
     }
     expiries.forEach(retention::setHubExpiry);
     for (String collection : description.collections()) {
+      List<String> keepers = keepers(state, self, rules.get(collection));
       // Documents that an earlier rule has evicted stay with the hubs, too.
       if (rules.containsKey(collection)
           || (retention.hasKeepers(collection)
@@ -71,6 +71,7 @@ record MemberRetention(Retention retention, FleetStore store) {
     List<String> errors = new ArrayList<>();
     for (String collection : managed) {
       RetentionRule rule = rules.get(collection);
+      List<String> keepers = keepers(state, self, rule);
       try {
         if (rule != null && keepers.isEmpty() && !state.isHub()) {
           throw new DefraException(
@@ -107,14 +108,17 @@ record MemberRetention(Retention retention, FleetStore store) {
     return description.retention(self.role(), self.labels()).stream()
         .filter(
             rule ->
-                !rule.policy(self.name(), self.labels(), keepers(state, self))
+                !rule.policy(self.name(), self.labels(), keepers(state, self, rule))
                     .equals(current.get(rule.collection())))
         .map(RetentionRule::collection)
         .toList();
   }
 
-  private static List<String> keepers(FleetState state, Member self) {
-    return FlowPlans.hubsOfGroup(state, self).stream().map(MemberRetention::keeper).toList();
+  /** Documents that expire at every hub need no keeper. */
+  private static List<String> keepers(FleetState state, Member self, @Nullable RetentionRule rule) {
+    return rule != null && rule.expiry().isPresent()
+        ? List.of()
+        : FlowPlans.hubsOfGroup(state, self).stream().map(MemberRetention::keeper).toList();
   }
 
   /** Returns why a rule removes nothing yet; empty if enough hubs have joined. */

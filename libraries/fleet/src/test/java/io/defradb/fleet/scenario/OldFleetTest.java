@@ -12,6 +12,7 @@ import io.defradb.fleet.testing.SimulatedFleet;
 import io.defradb.fleet.testing.SimulatedMember;
 import io.defradb.replication.testing.SimulatedDisk;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,41 @@ class OldFleetTest {
     assertThat(readings(device)).isEmpty();
     fleet.awaitState(fleet.hub, "pump", MemberStatus.State.OK);
     fleet.awaitState(fleet.hub, "hub-a", MemberStatus.State.OK);
+  }
+
+  @Test
+  void givenTwoHubsWhoseDocumentsExpire_whenOneIsDownForAWhile_thenBothEvictAndAllAreOk() {
+    var fleet =
+        new SimulatedFleet(
+            1,
+            YAML.formatted(
+                "{name: hub-a}, {name: hub-b}",
+                EXPIRY + ", {collection: Reading, evictAfter: 10s}"),
+            true);
+    SimulatedMember device = fleet.join("pump", "device", Map.of());
+    SimulatedMember second = fleet.joinHub("hub-b");
+    create(device, "first");
+    fleet.run(Duration.ofMinutes(1));
+    assertThat(readings(device)).as("both hubs have confirmed it").isEmpty();
+
+    second.kill();
+    create(device, "second");
+    fleet.run(Duration.ofMinutes(15));
+    second.start();
+    fleet.run(Duration.ofMinutes(2));
+    requireOk(fleet);
+    fleet.run(Duration.ofMinutes(10));
+
+    assertThat(List.of(device, fleet.hub, second)).allMatch(it -> readings(it).isEmpty());
+    requireOk(fleet);
+  }
+
+  private static void requireOk(SimulatedFleet fleet) {
+    var check = fleet.hub.fleet().check(FleetCheck.Request.ALL).toCompletableFuture();
+    fleet.await("the check has ended", check::isDone);
+    assertThat(check.join().result()).as("%s", check.join()).isEqualTo(FleetCheck.Result.EQUAL);
+    List.of("pump", "hub-a", "hub-b")
+        .forEach(name -> fleet.awaitState(fleet.hub, name, MemberStatus.State.OK));
   }
 
   private static void restore(SimulatedFleet fleet, SimulatedDisk.Copy copy) {
