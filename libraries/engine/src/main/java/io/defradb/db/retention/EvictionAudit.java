@@ -328,13 +328,14 @@ public final class EvictionAudit {
   /**
    * Reports the documents whose markers have expired, if they may be lost. Keepers lose their
    * newest data, so these documents are safe if the oldest marker's document is. If different
-   * keepers have confirmed them, the witness of each failed keeper must be safe too.
+   * keepers have confirmed them, the witness of each failed keeper must be safe too. Without any
+   * marker there is no evidence of a loss.
    */
   private void judgeExpired(Transaction transaction, RetentionRecords records) {
-    if (oldest == null && voidCount == 0) {
+    if (oldest == null && !isWitnessLost) {
       return;
     }
-    boolean isDoubtful = isWitnessLost || oldest == null || isOldestLost;
+    boolean isDoubtful = isWitnessLost || isOldestLost;
     var account = new AccountStore(transaction);
     if (isDoubtful && records.get(Figure.UNMARKED_UNTIL) > 0) {
       long expired = Math.max(0, records.get(Figure.EVICTED_DOCUMENTS) - markers);
