@@ -59,6 +59,7 @@ final class CollectionRetention {
   private String reason = "";
   private boolean hasBegun;
   private boolean hasRoom;
+  private boolean isLoggedAsFull;
 
   /** The last round in which the collection had room, or in which space was freed. */
   private long progressRound = -KEEPER_PROGRESS_ROUNDS;
@@ -92,7 +93,7 @@ final class CollectionRetention {
       }
       probe(collection, round);
       // A writer must not fill the last tenth while the rules take their time.
-      limitWrites(collection.collectionId(), sizes.get(collection), round, hasRoom);
+      limitWrites(collection, sizes.get(collection), round, hasRoom);
       if (promising.begins(
           sizes.get(collection), policy.maxBytes(), context.database().lastSeq())) {
         passes.remove(Rule.PROMISE);
@@ -109,17 +110,23 @@ final class CollectionRetention {
       }
       reason = failure.getMessage();
     }
-    limitWrites(collection.collectionId(), sizes.get(collection), round, false);
+    limitWrites(collection, sizes.get(collection), round, false);
     return isMore;
   }
 
   /** {@code isUntried} lets writers wait, because the rules have not yet run at this size. */
-  private void limitWrites(String collectionId, long size, long round, boolean isUntried) {
+  private void limitWrites(CollectionVersion collection, long size, long round, boolean isUntried) {
     SizeLimits limits = context.database().sizeLimits();
     hasRoom = policy.maxBytes() == 0 || size < policy.maxBytes() * SLOWING_FROM;
     if (hasRoom) {
       progressRound = round;
-      limits.clear(collectionId);
+      limits.clear(collection.collectionId());
+      if (isLoggedAsFull) {
+        isLoggedAsFull = false;
+        LOG.atInfo()
+            .addKeyValue("Collection", collection.name())
+            .log("A collection has room again");
+      }
       return;
     }
     String cause =
@@ -133,11 +140,16 @@ final class CollectionRetention {
         policy.keepers().isEmpty()
             ? PROGRESS_ROUNDS
             : context.peers().hasQuorum(policy) ? KEEPER_PROGRESS_ROUNDS : 0;
-    limits.set(
-        collectionId,
-        cause,
-        isUntried
-            || round < Math.max(progressRound + expectedRounds, freedRound + PROGRESS_ROUNDS));
+    boolean isFreeing =
+        isUntried || round < Math.max(progressRound + expectedRounds, freedRound + PROGRESS_ROUNDS);
+    limits.set(collection.collectionId(), cause, isFreeing);
+    if (!cause.isEmpty() && !isFreeing && !isLoggedAsFull) {
+      isLoggedAsFull = true;
+      LOG.atWarn()
+          .addKeyValue("Collection", collection.name())
+          .addKeyValue("Error", cause)
+          .log("A collection is full, and rejects writes");
+    }
   }
 
   private boolean step(Rule rule, CollectionVersion collection, CollectionSizes sizes, long round) {

@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -57,13 +58,14 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   final Rejoining rejoining;
   final RecordExchange exchange;
   final Reporter reporter;
-  private final LinkServices links;
+  final LinkServices links;
   private final MemberAcknowledgements acknowledgements;
   private final StatusView view;
   private final ReportRefresh refresh;
   private final LateContacts lateContacts;
   private final HubVisits visits;
   private final PartitionIndexes partitions;
+  private final HubOutageLog outages = new HubOutageLog();
   private final AtomicBoolean isActive = new AtomicBoolean();
   private final Task updates;
   private final Task ticks;
@@ -283,8 +285,22 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     membership.records().state().ifPresent(reporter::report);
   }
 
+  private Set<String> unreachableHubs(FleetState state) {
+    if (!state.isHub()) {
+      boolean isConnected =
+          state.charter().hubs().stream()
+              .anyMatch(it -> membership.sessions().isConnected(it.peer()));
+      return isConnected ? Set.of() : Set.of("all");
+    }
+    return FlowPlans.otherHubs(state)
+        .filter(hub -> !membership.sessions().isConnected(hub.id()))
+        .map(hub -> reporter.name(state, hub.id()))
+        .collect(Collectors.toSet());
+  }
+
   private void tick() {
     hello.recheck();
+    membership.records().state().map(this::unreachableHubs).ifPresent(outages::poll);
     Optional<FleetState> asHub = asHub();
     asHub.ifPresent(state -> exchange.watchCongestion());
     asHub.ifPresent(state -> exchange.setDelays(new HubDelays(state, membership, null)::ofDevice));

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +122,7 @@ final class Reporter {
     for (RetentionSummary summary : links.retention().summaries()) {
       room = Math.min(room, summary.roomPercent());
       if (!summary.fullCause().isEmpty()) {
-        problems.add(summary.collection() + ": " + summary.fullCause());
+        problems.add(summary.collection() + ": " + withHubNames(state, summary.fullCause()));
       }
       if (!summary.awaitedKeeper().isEmpty()) {
         waiting.add(summary.collection() + ": " + summary.awaitedKeeper());
@@ -254,6 +255,15 @@ final class Reporter {
         .or(() -> membership.registry().find(peer).map(RegisteredDevice::member))
         .map(Member::name)
         .orElse(peer.toString());
+  }
+
+  /** Replaces the addresses and peer IDs of hubs in a text with their names. */
+  private static String withHubNames(FleetState state, String text) {
+    String named = text;
+    for (Charter.CharterHub hub : state.charter().hubs()) {
+      named = named.replaceAll("\\S*" + hub.peer(), Matcher.quoteReplacement(hub.name()));
+    }
+    return named;
   }
 
   /** Replaces the peer ID of a problem's hub with its name. */
