@@ -1,6 +1,7 @@
 package io.defradb.fleet.service;
 
 import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
@@ -73,7 +74,7 @@ final class RestoredAccount implements ReportMarks {
       return;
     }
     Account now = accounting.read();
-    List<NewestCommit> lost = absent(mark);
+    List<NewestCommit> lost = absent(mark, store.database());
     ConflictRetry.OWN.commit(
         store.database(),
         transaction -> {
@@ -139,8 +140,8 @@ final class RestoredAccount implements ReportMarks {
   }
 
   /** Returns the commits that this node has never applied, as far as its markers show. */
-  private List<NewestCommit> absent(ReportMark mark) {
-    try (Transaction transaction = store.database().begin(true)) {
+  static List<NewestCommit> absent(ReportMark mark, Database database) {
+    try (Transaction transaction = database.begin(true)) {
       return mark.commits().stream().filter(commit -> !isApplied(commit, transaction)).toList();
     }
   }

@@ -2,11 +2,13 @@ package io.defradb.fleet.service;
 
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NewestCommit;
 import io.defradb.db.account.PendingDocuments;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.ReportMark;
 import io.defradb.fleet.Stranding;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
@@ -26,6 +28,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -73,8 +76,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
 
   /**
    * Returns the write that records as lost what a member's last report has as undelivered. A young
-   * backlog counts only for an offline device: a connected member is delivering it, and a hub's
-   * devices send it again.
+   * backlog counts only for an offline device, because a connected member is delivering it.
    */
   Consumer<AccountStore> lossOf(Member revoked) {
     MemberReport report = report(revoked.peer()).orElse(null);
@@ -85,15 +87,35 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
         Reporter.isStalled(report)
             || (!state.isHub(revoked.peer())
                 && member.membership.presences(state, revoked.peer()).isEmpty());
-    return account -> recordLoss(report, hasBacklog, account);
+    Predicate<String> isGone = goneBacklogs(revoked, report);
+    return account -> recordLoss(report, hasBacklog, isGone, account);
   }
 
-  private static void recordLoss(MemberReport report, boolean hasBacklog, AccountStore store) {
+  /**
+   * Returns the test for the collections whose backlog no other member sends. A hub's devices send
+   * their writes again, so only its own writes count, unless this hub has them.
+   */
+  private Predicate<String> goneBacklogs(Member revoked, MemberReport report) {
+    ReportMark mark = Optional.ofNullable(report.account()).map(MemberAccount::mark).orElse(null);
+    if (mark == null
+        || !state.isHub(revoked.peer())
+        || !state.description().orElseThrow().peers().isEmpty()) {
+      return collection -> true;
+    }
+    List<NewestCommit> absent = RestoredAccount.absent(mark, member.links.database());
+    return collection -> absent.stream().anyMatch(it -> it.collection().equals(collection));
+  }
+
+  private static void recordLoss(
+      MemberReport report, boolean hasBacklog, Predicate<String> isGone, AccountStore store) {
     long unnamed = hasBacklog ? report.backlog() : 0;
     MemberAccount account = report.account();
     if (account != null) {
       for (PendingDocuments part : hasBacklog ? account.pending() : List.<PendingDocuments>of()) {
-        store.add(Reason.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
+        if (isGone.test(part.collection())) {
+          store.add(
+              Reason.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
+        }
         unnamed -= part.count();
       }
       for (AccountEntry entry : account.entries()) {
