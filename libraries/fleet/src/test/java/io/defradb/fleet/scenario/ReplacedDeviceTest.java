@@ -89,6 +89,56 @@ class ReplacedDeviceTest {
     fleet.awaitState(hub, "pump", State.OK);
   }
 
+  @Test
+  void givenWritesOfAKeyBeforeItsHeadsArrive_whenTheyHaveWon_thenNoMemberHasANote() {
+    apply(
+        hub,
+        YAML.replace(PUMP, PUMP + " type Valve { name: String @key v: Int }")
+            .replace("up}]", "up}, {collection: Valve, direction: up}]"));
+    SimulatedMember old = fleet.join("pump", "", Map.of());
+    createValves(old, 5);
+    fleet.run(Duration.ofSeconds(30));
+
+    SimulatedMember device = fleet.replace(hub, old);
+    while (device.replica().database().read(it -> it.catalog().activeByName("Valve").isEmpty())) {
+      fleet.run(Duration.ofMillis(1));
+    }
+    createValves(device, 0);
+    fleet.run(Duration.ofMinutes(2));
+
+    assertThat(hub.replica().state().get("Valve"))
+        .hasSize(2)
+        .allMatch(it -> it.get("v").asInt() != 5);
+    assertThat(List.of(hub, device)).flatMap(it -> it.replication().warnings()).isEmpty();
+  }
+
+  /** Creates two documents. With 0, one value is below 5 and the other is above. */
+  private static void createValves(SimulatedMember node, int value) {
+    for (int i = 0; i < 2; i++) {
+      String json = "{\"name\":\"v%d\",\"v\":%d}".formatted(i, value == 0 ? 9 * i : value);
+      node.replica().create("Valve", json, EncryptionChoice.NONE);
+    }
+  }
+
+  @Test
+  void givenReadingsWithATimeInTheirKey_whenTheDeviceIsReplaced_thenOnlyStatesReturn() {
+    apply(
+        hub,
+        YAML.replace(PUMP, PUMP + " type Reading { at: DateTime @key v: Int }")
+            .replace("up}]", "up}, {collection: Reading, direction: up}]"));
+    SimulatedMember old = fleet.join("pump", "", Map.of());
+    old.replica()
+        .create("Reading", "{\"at\":\"2026-01-01T00:00:00Z\",\"v\":1}", EncryptionChoice.NONE);
+    run(old);
+
+    SimulatedMember device = fleet.replace(hub, old);
+    awaitPumps(device, "running 20");
+    fleet.run(Duration.ofMinutes(1));
+
+    assertThat(hub.replica().state().get("Reading")).hasSize(1);
+    assertThat(device.replica().state().getOrDefault("Reading", Set.of())).isEmpty();
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"up", "both"})
   void givenWritesBeforeTheJoin_whenTheHeadsArrive_thenTheyWinAndEachStartCountsOnce(

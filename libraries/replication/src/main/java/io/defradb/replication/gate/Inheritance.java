@@ -68,10 +68,13 @@ public final class Inheritance {
 
   /** Returns whether the device evicts a collection, or its key contains a time. */
   private boolean hasReadings(CollectionVersion collection) {
-    return view.rules.members().evicts(view.peer, collection.name())
-        || collection.identity().key().stream()
-            .flatMap(name -> collection.field(name).stream())
-            .anyMatch(field -> collection.valueKind(field) == FieldKind.DATE_TIME);
+    return view.rules.members().evicts(view.peer, collection.name()) || hasTimeKey(collection);
+  }
+
+  private static boolean hasTimeKey(CollectionVersion collection) {
+    return collection.identity().key().stream()
+        .flatMap(name -> collection.field(name).stream())
+        .anyMatch(field -> collection.valueKind(field) == FieldKind.DATE_TIME);
   }
 
   /** Returns whether the device may fetch a commit. */
@@ -141,6 +144,10 @@ public final class Inheritance {
                                 .isPresent())));
   }
 
+  /**
+   * A node can also sign the commit with the key. Only a time in the key then shows that the new
+   * device will not write the document again.
+   */
   private boolean isCreation(CollectionVersion collection, LogEntry entry) {
     return entry.heads().stream()
         .allMatch(
@@ -148,7 +155,10 @@ public final class Inheritance {
                 view.transaction
                     .commits()
                     .entry(parent)
-                    .filter(it -> isShared(collection, it))
+                    .filter(
+                        it ->
+                            isShared(collection, it)
+                                || (it.height() == 1 && hasTimeKey(collection)))
                     .isPresent());
   }
 }

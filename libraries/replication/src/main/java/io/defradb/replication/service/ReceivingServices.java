@@ -121,7 +121,8 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
             new KeptHistory(returns),
             scheduler,
             warnings,
-            () -> views.rules().flows().hasFlows() && !views.rules().members().isHub(host.id()),
+            host.id(),
+            views::rules,
             PushLogReceiver.CIDS_MAX);
     unapplied = new UnappliedDocuments(transport.client);
     sentCommits = new SentCommits(transport.client);

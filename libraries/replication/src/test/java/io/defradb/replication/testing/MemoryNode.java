@@ -17,6 +17,7 @@ import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Problem;
+import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.job.replicator.FilterCompiler;
@@ -106,7 +107,8 @@ public final class MemoryNode {
             new NoKeeper(),
             scheduler,
             new Warnings(replica.database(), scheduler, InstantSource.system()),
-            () -> false,
+            host.id(),
+            () -> OpenRules.DEFAULT,
             cidsMax);
     protocols.serve(identities);
     protocols.serve(

@@ -14,6 +14,7 @@ import io.defradb.libp2p.protocol.bitswap.BlockSession;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.protocol.subdag.SubDags;
 import io.defradb.schedule.Scheduler;
@@ -25,7 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,7 @@ public final class PushLogReceiver {
    *
    * @param keys obtains the keys of encrypted commits
    * @param proof identifies peers that send unsigned commits
-   * @param isDevice whether this node is a device of a fleet
+   * @param rules the rules of this node, whose ID is {@code self}
    * @param cidsMax limits the blocks examined at a time, for all commits together
    */
   public PushLogReceiver(
@@ -66,11 +67,12 @@ public final class PushLogReceiver {
       RemovedHistory history,
       Scheduler scheduler,
       Warnings warnings,
-      BooleanSupplier isDevice,
+      PeerId self,
+      Supplier<PeerRules> rules,
       int cidsMax) {
     this.merges = merges;
     this.exchange = exchange;
-    this.problems = new ReceivedProblems(database, warnings, isDevice);
+    this.problems = new ReceivedProblems(database, warnings, self, rules);
     var roundRobin = new RetryRoundRobin(merges);
     var peerMerges = new PeerMerges(merges, proof, unauthorized);
     var encrypted = new EncryptedCommits(merges, peerMerges, roundRobin, keys, scheduler);

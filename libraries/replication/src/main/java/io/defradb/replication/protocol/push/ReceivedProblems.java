@@ -5,13 +5,16 @@ import io.defradb.db.Database;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.OwnCommits;
+import io.defradb.db.log.LogEntry;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Problem.Cause;
+import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.problem.CommitProblems;
 import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.ProblemLog;
@@ -20,8 +23,9 @@ import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +39,14 @@ final class ReceivedProblems {
 
   private final Database database;
   private final Warnings warnings;
-  private final BooleanSupplier isDevice;
+  private final PeerId self;
+  private final Supplier<PeerRules> rules;
   private final ProblemLog log =
       new ProblemLog("A commit from a peer has a problem", System::nanoTime);
 
-  ReceivedProblems(Database database, Warnings warnings, BooleanSupplier isDevice) {
-    this.isDevice = isDevice;
+  ReceivedProblems(Database database, Warnings warnings, PeerId self, Supplier<PeerRules> rules) {
+    this.self = self;
+    this.rules = rules;
     this.warnings = warnings;
     this.database = database;
   }
@@ -76,6 +82,7 @@ final class ReceivedProblems {
     List<Problem> problems = new ArrayList<>(found);
     problems.removeIf(
         it -> it.cause() == Cause.DELETED_DOCUMENT && it.commit().equals(commit.cid().toString()));
+    problems.removeIf(it -> isWithinOneMember(commit, it));
     problems.stream()
         .filter(problem -> problem.cause().effect() == Problem.Effect.WARNING)
         .filter(problem -> !isConflictOfOthers(problem))
@@ -89,16 +96,62 @@ final class ReceivedProblems {
    * Warns of a write that has lost in a summary. No head is left by which the warning could end.
    */
   void warnOfSummarized(Problem lost) {
-    if (!isDevice.getAsBoolean()) {
+    if (!isDevice()) {
       warn(lost, Cure.NONE);
     }
+  }
+
+  private boolean isDevice() {
+    return rules.get().flows().hasFlows() && !rules.get().members().isHub(self);
+  }
+
+  /**
+   * Returns whether a member has only met its own earlier commits, or those of a device that it
+   * replaces. Its recovery repeats the writes that have lost, and reports the others. Initial
+   * counters that count once are still reported.
+   */
+  private boolean isWithinOneMember(ReportedCommit commit, Problem problem) {
+    boolean isKey = problem.cause() == Cause.EQUAL_DOCUMENT && problem.field().isEmpty();
+    if (!rules.get().flows().hasFlows() || !(isKey || problem.cause() == Cause.LOST_WRITE)) {
+      return false;
+    }
+    try (Transaction transaction = database.begin(true)) {
+      CollectionVersion collection =
+          MergeQueue.collection(transaction.catalog(), commit.collectionId());
+      if (!collection.identity().hasKey()) {
+        return false;
+      }
+      if (isDevice()) {
+        return rules.get().flows().onlySends(collection);
+      }
+      Optional<PeerId> author = author(transaction, commit.cid());
+      Optional<PeerId> other = author(transaction, Cid.fromText(problem.commit()));
+      return isKey
+          && author.isPresent()
+          && other.isPresent()
+          && continues(author.get(), other.get());
+    }
+  }
+
+  private Optional<PeerId> author(Transaction transaction, Cid cid) {
+    return transaction
+        .commits()
+        .entry(cid)
+        .map(LogEntry::signer)
+        .flatMap(rules.get().members()::signingMember);
+  }
+
+  private boolean continues(PeerId member, PeerId earlier) {
+    return member.equals(earlier)
+        || rules.get().members().predecessors(member).stream()
+            .anyMatch(it -> it.peer().equals(earlier));
   }
 
   /** A device leaves a conflict between the commits of other members to them and to the hubs. */
   private boolean isConflictOfOthers(Problem problem) {
     return CONFLICTS.contains(problem.cause())
         && !problem.commit().isEmpty()
-        && isDevice.getAsBoolean()
+        && isDevice()
         && database
             .read(transaction -> transaction.commits().entry(Cid.fromText(problem.commit())))
             .filter(OwnCommits::isOwn)
