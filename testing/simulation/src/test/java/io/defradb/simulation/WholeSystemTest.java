@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  *   <li>{@code system.features} replaces the features of each seed;
  *   <li>{@code system.without} removes some of them;
  *   <li>{@code system.with} skips the seeds that lack one of these features;
+ *   <li>{@code system.aged} is the type of which aged devices have evicted documents;
  *   <li>{@code system.shrink=true} removes the features that a failure does not need;
  *   <li>{@code system.patience} is the number of simulated seconds in which a world must settle.
  * </ul>
@@ -179,6 +180,29 @@ class WholeSystemTest {
             9100693,
             Catalog.parse(
                 "source,writes,new_key,used_documents,moves,stray_writes,cuts,fetches,partitions,slow_links,power_cuts,restores,lake,compactions,truncations,lost_tails"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  void givenADeadHubWithABacklogOfItsDevices_whenItIsRevoked_thenNoLossIsReported() {
+    Simulation.Result result =
+        Simulation.run(
+            10152,
+            Catalog.parse(
+                "source,writes,used_documents,filters,moves,stray_writes,several_hubs,joins,cuts,erasures,one_accident,partitions,dead_hubs,new_labels,lake,hub_switches,offset_changes,new_topics"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  @Tag("long")
+  void givenAnAgedDeviceThatHasFetchedAllBack_whenAKeeperIsAbsent_thenNoLossIsReported() {
+    Simulation.Result result =
+        Simulation.run(
+            10280,
+            Catalog.parse(
+                "writes,keys,new_key,moves,deletes,protected_fields,several_hubs,narrower_flows,evictions,aged_devices,fetches,kills"));
 
     assertThat(result.failure()).isNull();
   }

@@ -27,7 +27,7 @@ public final class AgedDevices implements Feature {
   public AgedDevices(World world, Dice dice) {
     this.world = world;
     this.dice = dice;
-    this.type = world.setup.type("Reading");
+    this.type = world.setup.type(System.getProperty("system.aged", "Reading"));
   }
 
   @Override

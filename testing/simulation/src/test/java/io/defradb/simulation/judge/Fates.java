@@ -32,6 +32,9 @@ record Fates(World world, Statuses statuses, Verdict verdict) {
         verdict.allowDoubt(write.type(), write.docId());
       } else if (wasDeleted(write.docId()) && (mayLookRepeated(write) || mayLookEqual(write))) {
         verdict.allowDeletionAlarm(write);
+        if (mayLookEqual(write)) { // without signatures, this equals a real loss in every byte
+          verdict.addHarmed(write.type(), write.docId());
+        }
       }
       if (isOnlyInSummaries(write)) {
         world

@@ -39,6 +39,11 @@ public final class Verdict {
   /** Notes that an account may name a document, because one of its writes has had no effect. */
   public void allowAlarm(Type type, DocId docId) {
     allowDoubt(type, docId);
+    addHarmed(type, docId);
+  }
+
+  /** Notes a document that counts as a real loss. */
+  void addHarmed(Type type, DocId docId) {
     harmed.computeIfAbsent(type.name, any -> new HashSet<>()).add(docId.text());
   }
 

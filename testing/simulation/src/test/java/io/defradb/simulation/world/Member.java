@@ -283,7 +283,8 @@ public final class Member {
       if (!journal.add(entry)
           && !revealsFields(entry)
           && !setsTotal(entry)
-          && !mayBeUnrecognized(entry)) {
+          && !mayBeUnrecognized(entry)
+          && !mayHaveExpired(entry)) {
         if (!mayBeginAgain(entry)) {
           throw new Violation("a feed repeats an event", this + " logs " + entry);
         }
@@ -345,6 +346,12 @@ public final class Member {
         .map(image -> image.changed() == null ? image.after() : image.changed())
         .map(Map::keySet)
         .or(() -> entry.isDeleted() ? Optional.of(Set.of()) : Optional.empty());
+  }
+
+  /** An aged device that fetches its old documents back makes the markers of newer ones expire. */
+  private boolean mayHaveExpired(LogEntry entry) {
+    return !isHub
+        && world.ledger.writes(entry.docId()).stream().anyMatch(it -> it.type().hasSizeLimit);
   }
 
   /** Returns whether a device may have given up an evicted document, because a hub has lost it. */
