@@ -31,8 +31,7 @@ record StrandingCall(Call call, BooleanSupplier isTerminal) {
       Flag.on("yes", "Proceed even if undelivered writes are stranded").withShorthand('y');
   static final Flag WAIT =
       Flag.text(
-          "wait",
-          "Wait this long for the member's backlog, such as 30m; fail if it has not arrived");
+          "wait", "Wait this long for the member's backlog, such as 30m, before asking or failing");
 
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
