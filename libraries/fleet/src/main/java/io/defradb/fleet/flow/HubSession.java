@@ -76,7 +76,7 @@ final class HubSession implements FollowerListener {
     this.follower =
         new LogFollower(
             services.database(),
-            services.fetcher(),
+            services.pullFetcher(),
             services.followed(),
             services.scheduler(),
             scope,

@@ -79,6 +79,22 @@ class SiteHistoryTest {
   }
 
   @Test
+  void givenABacklogOfTwiceTheLimit_whenMarkersExpireDuringItsTransfer_thenTheRestStillArrives() {
+    retain("maxSize: 1MB");
+    SimulatedMember device = fleet.join("north", "", NORTH);
+    writeAt(fleet.hub, 1);
+    assertThat(countNewest(device)).isOne();
+    device.kill();
+    writeAt(fleet.hub, 5_000);
+
+    device.start();
+
+    assertThat(countNewest(device)).isGreaterThan(500);
+    assertThat(device.replication().warnings()).isEmpty();
+    assertCheapCheck(device);
+  }
+
+  @Test
   void givenAnAge_thenOnlyTheYoungerReadingsArriveAndAnOldOneWhenItChanges() {
     retain("evictAfter: 10m");
     writeAt(fleet.hub, 1_100);

@@ -153,6 +153,11 @@ public final class LinkServices {
     return receiving::fetch;
   }
 
+  /** Returns the fetcher for the documents that a follower of a peer's log finds. */
+  public DocumentFetcher pullFetcher() {
+    return receiving::fetchPulled;
+  }
+
   public RightsExchange rights() {
     return receiving.rights;
   }

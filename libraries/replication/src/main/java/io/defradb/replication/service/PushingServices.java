@@ -94,7 +94,7 @@ final class PushingServices implements AutoCloseable {
             context.clock(),
             context.settings().retryIntervals(),
             transport.filters);
-    var own = new FetchFilter(receiving.returns, null, context.clock(), true);
+    var own = new FetchFilter(receiving.returns, null, context.clock(), FetchFilter.Source.OWN);
     LostWrites lostWrites = LostWrites.atStart(database, receiving.warnings, did);
     var commitReturn =
         new CommitReturn(

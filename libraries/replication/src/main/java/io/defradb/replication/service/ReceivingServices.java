@@ -61,6 +61,7 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   final UsedDocuments used;
   final DocumentReturns returns;
   private final FetchFilter filter;
+  private final FetchFilter pullFilter;
   private final FetchFilter offerFilter;
   private final ReceivedCollections received;
 
@@ -108,8 +109,9 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     returns =
         new DocumentReturns(host, database, context.served().retention(), this::fetchAll, workers);
     database.useEvictedWrites(new ReturnsForWrites(returns));
-    filter = new FetchFilter(returns, warnings, context.clock(), false);
-    offerFilter = new FetchFilter(returns, null, context.clock(), false);
+    filter = new FetchFilter(returns, warnings, context.clock(), FetchFilter.Source.COMPARISON);
+    pullFilter = new FetchFilter(returns, warnings, context.clock(), FetchFilter.Source.PULL);
+    offerFilter = new FetchFilter(returns, null, context.clock(), FetchFilter.Source.COMPARISON);
     receiver =
         new PushLogReceiver(
             database,
@@ -197,6 +199,11 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
   CompletionStage<List<FetchedDocument>> fetch(
       PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
     return fetch(filter, peer, collection, documents);
+  }
+
+  CompletionStage<List<FetchedDocument>> fetchPulled(
+      PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
+    return fetch(pullFilter, peer, collection, documents);
   }
 
   /** Without a subscription, a comparison has only the offers of what a replicator has pushed. */

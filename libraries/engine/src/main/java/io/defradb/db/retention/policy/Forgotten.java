@@ -82,6 +82,26 @@ public final class Forgotten {
     };
   }
 
+  /**
+   * Returns the epoch second up to which a pull may list documents whose markers have expired. The
+   * markers that expire while it catches up do not count: they have the time of their arrival, and
+   * would make the rest of the backlog look old.
+   */
+  public long untilPulled() {
+    long noted = records.get(Figure.UNMARKED_WHEN_PULLED);
+    return noted == 0 ? until(Cause.EXPIRY) : noted - 1;
+  }
+
+  /** Returns whether {@link #notePull} is due after a page of a pull. */
+  public boolean isPullUnnoted(boolean isCaughtUp) {
+    long noted = records.get(Figure.UNMARKED_WHEN_PULLED);
+    return noted == 0 || (isCaughtUp && noted - 1 != until(Cause.EXPIRY));
+  }
+
+  public void notePull() {
+    records.set(Figure.UNMARKED_WHEN_PULLED, until(Cause.EXPIRY) + 1);
+  }
+
   /** Returns whether all documents were once removed, so that keys have lost their histories. */
   public boolean wasEmptied() {
     return has(Cause.TRUNCATION) || has(Cause.DROP);

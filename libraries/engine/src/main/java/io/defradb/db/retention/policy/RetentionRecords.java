@@ -53,6 +53,8 @@ public final class RetentionRecords {
     FINGERPRINTS('N'),
     /** The time, in epoch seconds, up to which documents were evicted that have no marker. */
     UNMARKED_UNTIL('U'),
+    /** One more than the {@link #UNMARKED_UNTIL} at which a pull was last caught up. */
+    UNMARKED_WHEN_PULLED('X'),
     /** The time of the last truncation, in epoch seconds. */
     TRUNCATED_AT('T'),
     /** The number of transactions of all truncations. Each voids this node's confirmations. */

@@ -119,13 +119,16 @@ public final class LogFollower {
   }
 
   private void retry() {
-    List<CollectionVersion> pulled =
-        listener.collections().stream()
-            .filter(FollowedCollection::isPulled)
-            .map(FollowedCollection::version)
-            .toList();
+    List<CollectionVersion> pulled = pulled(listener.collections());
     incoming.retain(pulled);
     retry(pulled.iterator());
+  }
+
+  private static List<CollectionVersion> pulled(List<FollowedCollection> collections) {
+    return collections.stream()
+        .filter(FollowedCollection::isPulled)
+        .map(FollowedCollection::version)
+        .toList();
   }
 
   /** Asks for the heads first, because the peer may no longer offer what it has listed. */
@@ -309,6 +312,7 @@ public final class LogFollower {
       if (!incoming.hasFailures()) { // otherwise the next follower has them listed again
         records.setPosition(client.connection().remotePeer(), position);
       }
+      records.notePull(pulled(collections), isCaughtUp && !incoming.hasFailures());
       isRetryNeeded =
           listener.applied(collections, page, incoming.problems(), requestedRound)
               || incoming.hasFailures();

@@ -6,12 +6,15 @@ import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.schema.CollectionVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Stores what links to peers need after a restart, in the database's local state. {@code
@@ -55,6 +58,20 @@ public record SyncRecords(Database database) {
   void noteTruncation(long epochSecond) {
     keys(POSITION).forEach(this::delete);
     put(TRUNCATION, Bytes.utf8(Long.toString(epochSecond)));
+  }
+
+  /** Keeps {@link Forgotten#untilPulled} current after a page. */
+  void notePull(List<CollectionVersion> collections, boolean isCaughtUp) {
+    Function<Transaction, List<Forgotten>> unnoted =
+        transaction ->
+            collections.stream()
+                .filter(it -> !transaction.catalog().isRemoved(it.collectionId()))
+                .map(it -> new Forgotten(transaction, it))
+                .filter(it -> it.isPullUnnoted(isCaughtUp))
+                .toList();
+    if (!database.read(unnoted).isEmpty()) {
+      ConflictRetry.OWN.commit(database, it -> unnoted.apply(it).forEach(Forgotten::notePull));
+    }
   }
 
   /** Returns the commit at which a collection began, if older documents were left out. */

@@ -35,13 +35,19 @@ import org.jspecify.annotations.Nullable;
  *
  * @param warnings gets the skipped documents that this node may never have had; {@code null} if it
  *     has had them all
- * @param isOwn whether this node has sent the documents, so that it also skips what it has
- *     truncated or dropped since
  */
 public record FetchFilter(
-    DocumentReturns returns, @Nullable Warnings warnings, InstantSource clock, boolean isOwn)
+    DocumentReturns returns, @Nullable Warnings warnings, InstantSource clock, Source source)
     implements DocumentFetcher {
   private static final int COUNTED_MAX = 1_000;
+
+  /** The way in which this node has learned of the documents. */
+  public enum Source {
+    /** It has sent them, so it also skips what it has truncated or dropped since. */
+    OWN,
+    COMPARISON,
+    PULL
+  }
 
   /** Fetches the documents that this node has not forgotten. The others are SKIPPED. */
   @Override
@@ -119,9 +125,11 @@ public record FetchFilter(
   private long unmarkedUntil(Transaction transaction, CollectionVersion collection) {
     var forgotten = new Forgotten(transaction, collection);
     long until =
-        isOwn
-            ? forgotten.causes().stream().mapToLong(forgotten::until).max().orElse(0)
-            : forgotten.until(Forgotten.Cause.EXPIRY);
+        switch (source) {
+          case OWN -> forgotten.causes().stream().mapToLong(forgotten::until).max().orElse(0);
+          case COMPARISON -> forgotten.until(Forgotten.Cause.EXPIRY);
+          case PULL -> forgotten.untilPulled();
+        };
     return until > clock.instant().getEpochSecond() ? 0 : until;
   }
 

@@ -175,7 +175,9 @@ final class ReceivedProblems {
               .at(collection == null ? "" : collection.name(), docId == null ? "" : docId.text());
       log.add(commit.owner(), problem);
       // The list of rejections names a commit that is not admitted, until it is.
+      // A full disk or collection has its own problem, which ends with its cause.
       if (problem.cause() != Cause.NOT_AUTHORIZED
+          && code != ErrorCode.STORAGE_FULL
           && (code == null || code.category() != ErrorCode.Category.RETRY)) {
         warn(problem, new Cure(Cure.Kind.APPLIED, commit.cid().toString()));
       }

@@ -51,7 +51,7 @@ final class PullSession implements PeerLink.Session, FollowerListener {
     this.follower =
         new LogFollower(
             context.database(),
-            context.links().fetcher(),
+            context.links().pullFetcher(),
             context.links().followed(),
             context.links().scheduler(),
             scope,
