@@ -208,6 +208,18 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
+  void givenOneLostDocument_whenTheOlderMarkersGo_thenTheirDocumentsAreNotReportedAsLost() {
+    Simulation.Result result =
+        Simulation.run(
+            31328,
+            Catalog.parse(
+                "writes,new_key,used_documents,filters,deletes,new_fields,evictions,aged_devices,fetches,erasures,sink,one_accident,partitions,repeated_commits,restores,new_labels"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAFilteredSource_whenARestoredHubGetsACreationWithItsMoveOut_thenTheRowIsDeleted() {
     Simulation.Result result =
         Simulation.run(

@@ -74,6 +74,9 @@ public final class EvictionAudit {
   private long oldestSeq = Long.MAX_VALUE;
   private boolean isOldestLost;
 
+  /** Whether an earlier audit has found the oldest document lost, and has judged the others. */
+  private boolean wasOldestLost;
+
   private EvictionAudit(
       Database database,
       Transaction transaction,
@@ -210,7 +213,8 @@ public final class EvictionAudit {
     if (marker.seq() < oldestSeq) {
       oldest = docId;
       oldestSeq = marker.seq();
-      isOldestLost = marker.isLost();
+      wasOldestLost = marker.isLost();
+      isOldestLost = wasOldestLost;
     }
     boolean isHidden = marker.mayBeHidden(readableSince);
     if (!marker.isDelivered()
@@ -332,7 +336,7 @@ public final class EvictionAudit {
    * marker there is no evidence of a loss.
    */
   private void judgeExpired(Transaction transaction, RetentionRecords records) {
-    if (oldest == null && !isWitnessLost) {
+    if (!isWitnessLost && (oldest == null || (wasOldestLost && isOldestLost))) {
       return;
     }
     boolean isDoubtful = isWitnessLost || isOldestLost;
