@@ -6,13 +6,13 @@ import io.defradb.backup.BackupManifest;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.DocumentReader;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.PeerRecords;
 import io.defradb.db.erasure.RestoredOrders;
 import io.defradb.db.feed.FeedOrigins;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.ingest.SourceOffsetStore;
+import io.defradb.db.restore.BrokerSession;
 import io.defradb.db.restore.HistoryGap;
 import io.defradb.db.restore.RestorePoint;
 import io.defradb.db.restore.RestoredPolicies;
@@ -56,10 +56,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RestoredStore implements AutoCloseable {
 
-  // The keys of docs/formats/mqtt.md. The module that owns them is optional.
-  private static final byte[] MQTT_CLIENT_ID = {'c'};
-  private static final byte[] MQTT_SESSION = {'s'};
-  private static final byte[] MQTT_ADOPTED = {'a'};
   private final BackupManifest manifest;
   private final StoppedDatabase stopped;
   private final InstantSource clock = InstantSource.system();
@@ -134,8 +130,8 @@ public final class RestoredStore implements AutoCloseable {
           FeedOrigins.add(transaction.local(), manifest.feedId(), manifest.seq());
           noteGap(transaction, manifest.time());
           new PeerRecords(transaction.local()).setRestored(true);
-          if (transaction.local().get(LocalState.Space.MQTT, MQTT_SESSION) != null) {
-            transaction.local().put(LocalState.Space.MQTT, MQTT_ADOPTED, new byte[0]);
+          if (BrokerSession.STATE.exists(transaction.local())) {
+            BrokerSession.ADOPTED.set(transaction.local(), true);
           }
         });
     stopped.store().write(FeedState.renewal(manifest.store()), KeyValueStore.Durability.SYNC);
@@ -146,8 +142,8 @@ public final class RestoredStore implements AutoCloseable {
     ConflictRetry.OWN.commit(
         database(),
         transaction -> {
-          transaction.local().delete(LocalState.Space.MQTT, MQTT_CLIENT_ID);
-          transaction.local().delete(LocalState.Space.MQTT, MQTT_SESSION);
+          BrokerSession.CLIENT_ID.delete(transaction.local());
+          BrokerSession.STATE.delete(transaction.local());
         });
   }
 

@@ -1,14 +1,12 @@
 package io.defradb.cli;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.defradb.cli.command.Command;
 import io.defradb.cli.command.Entry;
 import io.defradb.cli.command.Flag;
 import io.defradb.cli.command.Group;
 import io.defradb.cli.config.Setting;
+import io.defradb.testing.GeneratedText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -22,8 +20,6 @@ import org.junit.jupiter.api.Test;
 class ReferenceDocumentTest {
   private static final Path HOME =
       Path.of(System.getProperty("defradb.home", "..")).toAbsolutePath().normalize();
-  private static final String MARK =
-      "\n<!-- Below: made from the code, kept current by ReferenceDocumentTest. -->\n";
 
   @Test
   void theCommandsAreThoseOfTheCode() throws IOException {
@@ -107,14 +103,7 @@ class ReferenceDocumentTest {
   }
 
   private static void compare(String name, String made) throws IOException {
-    Path kept = HOME.resolve("docs/reference").resolve(name);
-    String text = Files.readString(kept);
-    assertThat(text).contains(MARK);
-    String byHand = text.substring(0, text.indexOf(MARK) + MARK.length());
-    Path proposed = HOME.resolve("defradb-node/target/" + name);
-    Files.writeString(proposed, byHand + made);
-    assertThat(text)
-        .as("copy %s to %s", HOME.relativize(proposed), HOME.relativize(kept))
-        .isEqualTo(byHand + made);
+    GeneratedText.check(
+        HOME.resolve("docs/reference").resolve(name), "ReferenceDocumentTest", made);
   }
 }

@@ -2,10 +2,10 @@ package io.defradb.http.login;
 
 import io.defradb.acp.NodeAccess;
 import io.defradb.acp.RightsStore;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.txn.SnapshotAccessStore;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,10 +22,12 @@ public record Holdings(LoginStore store, Transaction transaction) {
     return transaction
         .nodeAccess()
         .actors(
-            prefix ->
-                transaction.local().list(Space.ACCESS, prefix).stream()
-                    .map(LocalState.Entry::key)
-                    .toList());
+            prefix -> {
+              List<byte[]> keys = new ArrayList<>();
+              new SnapshotAccessStore(transaction.local())
+                  .forEach(prefix, (key, value) -> keys.add(key));
+              return keys;
+            });
   }
 
   /**

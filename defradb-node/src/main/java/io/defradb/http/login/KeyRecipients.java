@@ -1,8 +1,9 @@
 package io.defradb.http.login;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.multiformats.Bytes;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import java.util.Optional;
 
 /**
@@ -10,17 +11,17 @@ import java.util.Optional;
  * these keys back, and the node's identity may do everything.
  */
 public record KeyRecipients(LocalState local) {
-  private static byte[] key(String principal) {
-    return Bytes.utf8("k" + principal).toArray();
-  }
+  private static final LocalTable<String, Boolean> RECIPIENTS =
+      LocalTable.of(RecordKind.KEY_RECIPIENT, Codec.UTF8, Codec.EMPTY);
 
   public void add(String principal) {
-    local.put(Space.RESTORE, key(principal), new byte[0]);
+    RECIPIENTS.put(local, principal, true);
   }
 
   /** Returns the warning for a revocation of a principal's rights; empty if it has had no keys. */
   public Optional<String> warning(String principal) {
-    return Optional.ofNullable(local.get(Space.RESTORE, key(principal)))
+    return RECIPIENTS
+        .get(local, principal)
         .map(
             any ->
                 principal

@@ -1,10 +1,9 @@
 package io.defradb.http.login;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.multiformats.Bytes;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -18,31 +17,33 @@ import org.jspecify.annotations.Nullable;
  * time.
  */
 record LoginHistory(LocalState local) {
-  private static final byte[] PREFIX = {'u'};
-  private static final int HEAD_BYTES = 1 + Long.BYTES;
-  private static final int CHANGES_MAX = 10_000;
+  private static final int CHANGES_MAX = RecordKind.LOGIN_CHANGE.max();
+
+  /** By the time and the name of the record. */
+  private static final LocalTable<Map.Entry<Instant, String>, byte[]> CHANGES =
+      LocalTable.of(
+          RecordKind.LOGIN_CHANGE,
+          Codec.U64
+              .map(
+                  it -> Instant.EPOCH.plus(it, ChronoUnit.MICROS),
+                  it -> ChronoUnit.MICROS.between(Instant.EPOCH, it))
+              .and(Codec.UTF8),
+          LoginStore.ENCODED);
 
   /** Records the value that a record had until a time; {@code null} = it did not exist. */
   void add(Instant time, String record, byte @Nullable [] before) {
-    if (local.count(Space.LOGIN, PREFIX) >= CHANGES_MAX) {
-      local.delete(Space.LOGIN, local.list(Space.LOGIN, PREFIX, 1).get(0).key());
+    if (CHANGES.count(local) >= CHANGES_MAX) {
+      CHANGES.deleteFirst(local, 1);
     }
-    byte[] name = record.getBytes(StandardCharsets.UTF_8);
-    byte[] key =
-        ByteBuffer.allocate(HEAD_BYTES + name.length)
-            .put(PREFIX)
-            .putLong(ChronoUnit.MICROS.between(Instant.EPOCH, time))
-            .put(name)
-            .array();
-    if (local.get(Space.LOGIN, key) == null) {
-      local.put(Space.LOGIN, key, before == null ? new byte[0] : before);
+    if (!CHANGES.contains(local, Map.entry(time, record))) {
+      CHANGES.put(local, Map.entry(time, record), before == null ? new byte[0] : before);
     }
   }
 
   /** Returns whether no change after a time has been forgotten. */
   boolean reaches(Instant time) {
-    return local.count(Space.LOGIN, PREFIX) < CHANGES_MAX
-        || !time(local.list(Space.LOGIN, PREFIX, 1).get(0)).isAfter(time);
+    return CHANGES.count(local) < CHANGES_MAX
+        || !CHANGES.keys(local, null, 1).get(0).getKey().isAfter(time);
   }
 
   /**
@@ -51,20 +52,14 @@ record LoginHistory(LocalState local) {
    */
   Map<String, List<byte[]>> valuesSince(Instant time) {
     Map<String, List<byte[]>> values = new HashMap<>();
-    for (LocalState.Entry entry : local.list(Space.LOGIN, PREFIX)) {
-      if (time(entry).isAfter(time)) {
-        values
-            .computeIfAbsent(
-                Bytes.wrap(entry.key()).slice(HEAD_BYTES, entry.key().length).toUtf8(),
-                any -> new ArrayList<>())
-            .add(entry.value());
-      }
-    }
+    CHANGES
+        .all(local)
+        .forEach(
+            (key, before) -> {
+              if (key.getKey().isAfter(time)) {
+                values.computeIfAbsent(key.getValue(), any -> new ArrayList<>()).add(before);
+              }
+            });
     return values;
-  }
-
-  private static Instant time(LocalState.Entry entry) {
-    return Instant.EPOCH.plus(
-        ByteBuffer.wrap(entry.key()).getLong(PREFIX.length), ChronoUnit.MICROS);
   }
 }

@@ -1,13 +1,15 @@
 package io.defradb.http.login;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Role;
-import java.nio.charset.StandardCharsets;
+import io.defradb.multiformats.Bytes;
 import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
@@ -32,11 +34,17 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
   static final String ROLE = "r";
   static final String GRANT = "g";
   static final String BLOCKED = "b";
-  private static final String RETIRED = "x";
+
   private static final int VERSION = 1;
 
+  /** The history of logins stores the former values of all kinds in this form. */
+  static final Codec<byte[]> ENCODED = Codec.BYTES.map(Bytes::unsafeArray, Bytes::wrap);
+
+  private static final LocalTable<String, Boolean> RETIRED =
+      LocalTable.of(RecordKind.RETIRED_LOGIN, Codec.UTF8, Codec.EMPTY.after(VERSION));
+
   /** The limit for each kind of record, since lists are returned whole. */
-  private static final int RECORDS_MAX = 10_000;
+  private static final int RECORDS_MAX = RecordKind.LOGIN.max();
 
   public @Nullable ApiKey key(String id) {
     byte[] stored = get(KEY, id);
@@ -55,7 +63,7 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
   public void add(ApiKey key) {
     key.roles().forEach(this::requireRole);
     put(KEY, key.id(), key.encode());
-    local.delete(Space.LOGIN, bytes(RETIRED + key.principal()));
+    RETIRED.delete(local, key.principal());
   }
 
   /** Returns the keys that act as a principal. */
@@ -65,7 +73,7 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
 
   /** Returns whether the last key of a principal was revoked. */
   public boolean isRetired(String principal) {
-    return get(RETIRED, principal) != null;
+    return RETIRED.contains(local, principal);
   }
 
   /** Deletes a key. Throws KEY_NOT_FOUND. */
@@ -74,9 +82,9 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
     if (key == null) {
       throw new DefraException(ErrorCode.KEY_NOT_FOUND, "no API key has this ID");
     }
-    local.delete(Space.LOGIN, bytes(KEY + id));
+    table(KEY).delete(local, id);
     if (keysOf(key.principal()).stream().noneMatch(it -> it.isValid(clock.instant()))) {
-      local.put(Space.LOGIN, bytes(RETIRED + key.principal()), new byte[] {VERSION});
+      RETIRED.put(local, key.principal(), true);
     }
     return key;
   }
@@ -114,7 +122,7 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
     requireOwn(name);
     requireRole(name);
     remember(ROLE, name);
-    local.delete(Space.LOGIN, bytes(ROLE + name));
+    table(ROLE).delete(local, name);
     list(GRANT)
         .keySet()
         .forEach(principal -> change(GRANT, principal, roles -> roles.remove(name)));
@@ -210,7 +218,7 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
     }
     remember(kind, principal);
     if (roles.isEmpty()) {
-      local.delete(Space.LOGIN, bytes(kind + principal));
+      table(kind).delete(local, principal);
     } else {
       put(kind, principal, encode(List.of(roles)));
     }
@@ -242,26 +250,22 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
   }
 
   byte @Nullable [] get(String kind, String name) {
-    return local.get(Space.LOGIN, bytes(kind + name));
+    return table(kind).get(local, name).orElse(null);
   }
 
   private void put(String kind, String name, byte[] value) {
-    if (get(kind, name) == null && local.count(Space.LOGIN, bytes(kind)) >= RECORDS_MAX) {
+    if (get(kind, name) == null && table(kind).count(local) >= RECORDS_MAX) {
       throw new DefraException(
           ErrorCode.TOO_LARGE,
           "too many API keys, roles or principals with roles",
           "Max",
           RECORDS_MAX);
     }
-    local.put(Space.LOGIN, bytes(kind + name), value);
+    table(kind).put(local, name, value);
   }
 
   private Map<String, byte[]> list(String kind) {
-    Map<String, byte[]> records = new TreeMap<>();
-    for (LocalState.Entry entry : local.list(Space.LOGIN, bytes(kind))) {
-      records.put(new String(entry.key(), StandardCharsets.UTF_8).substring(1), entry.value());
-    }
-    return records;
+    return table(kind).all(local);
   }
 
   private static byte[] encode(List<Set<String>> lists) {
@@ -285,7 +289,7 @@ public record LoginStore(LocalState local, Map<String, Role> fleetRoles, Instant
     return new TreeSet<>(in.list(ByteSource::text));
   }
 
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
+  private static LocalTable<String, byte[]> table(String kind) {
+    return LocalTable.of(RecordKind.LOGIN, kind.charAt(0), Codec.UTF8, ENCODED);
   }
 }

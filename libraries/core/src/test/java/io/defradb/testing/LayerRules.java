@@ -5,6 +5,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -234,6 +235,35 @@ public abstract class LayerRules {
         "io.defradb.streams..",
         "io.defradb.quickstart..");
     onlyIn("net.jpountz..", "io.defradb.db..");
+  }
+
+  @Test
+  void localRecordsAreReadAndWrittenThroughTheirTables() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.defradb.db.local")
+        .should()
+        .callMethodWhere(
+            DescribedPredicate.describe(
+                "a method with a stored key",
+                call ->
+                    call.getTargetOwner().getName().equals("io.defradb.db.local.LocalState")
+                        && !call.getName().equals("mask")))
+        .allowEmptyShould(isPartial())
+        .check(classes);
+  }
+
+  /** Other packages ask the class Forgotten. */
+  @Test
+  void onlyRetentionReadsItsCounters() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackage("io.defradb.db.retention..")
+        .should()
+        .dependOnClassesThat()
+        .haveFullyQualifiedName("io.defradb.db.retention.policy.RetentionRecords$Figure")
+        .allowEmptyShould(isPartial())
+        .check(classes);
   }
 
   @Test

@@ -2,8 +2,11 @@ package io.defradb.embedded;
 
 import io.defradb.acp.Principal;
 import io.defradb.crypto.KeyType;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
+import io.defradb.db.local.Space;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.identity.Identity;
 import java.util.random.RandomGenerator;
@@ -15,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class DatabaseIdentity {
-  private static final byte[] KEY = {'i'};
+  private static final LocalValue<Identity> STORED =
+      LocalValue.of(
+          RecordKind.FLEET_IDENTITY, Codec.ofBytes(Identity::toStored, Identity::fromStored));
 
   private final StoreDatabase database;
   private final RandomGenerator random;
@@ -28,9 +33,9 @@ final class DatabaseIdentity {
     this.identity = configured;
     if (configured == null) {
       try (Transaction transaction = database.begin(true)) {
-        byte[] stored = transaction.local().get(Space.SYNC, KEY);
+        Identity stored = STORED.get(transaction.local()).orElse(null);
         if (stored != null) {
-          use(Identity.fromStored(stored));
+          use(stored);
         } else if (isMember()) {
           database.expectSigner();
         }
@@ -41,7 +46,7 @@ final class DatabaseIdentity {
   /** Returns whether records of a fleet are stored. This needs no library of fleets. */
   boolean isMember() {
     try (Transaction transaction = database.begin(true)) {
-      return !transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
+      return Space.FLEET.exists(transaction.local());
     }
   }
 
@@ -59,7 +64,7 @@ final class DatabaseIdentity {
     if (identity == null) {
       Identity generated = Identity.generate(KeyType.SECP256K1, random);
       try (Transaction transaction = database.begin(false)) {
-        transaction.local().put(Space.SYNC, KEY, generated.toStored());
+        STORED.set(transaction.local(), generated);
         transaction.commit();
       }
       database.sync(); // a fleet binds its certificate to the identity

@@ -6,6 +6,7 @@ import io.defradb.acp.NodeAccess;
 import io.defradb.acp.Principal;
 import io.defradb.acp.RightsStore;
 import io.defradb.acp.field.FieldAccess;
+import io.defradb.db.local.LocalState;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.retention.marker.Markers;
 import io.defradb.document.DocId;

@@ -1,11 +1,12 @@
 package io.defradb.db;
 
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 
@@ -21,8 +22,12 @@ import java.util.List;
  * </pre>
  */
 public record UnloggedRights(Transaction transaction) {
-  private static final byte[] CHANGES = {'u'};
-  private static final byte[] LAST = {'v'};
+  private static final LocalTable<Long, String> CHANGES =
+      LocalTable.of(RecordKind.UNLOGGED_RIGHTS, 'u', Codec.U64, Codec.UTF8);
+  private static final LocalTable<String, Long> STAMPS =
+      LocalTable.of(RecordKind.UNLOGGED_RIGHTS, 'U', Codec.UTF8, Codec.U64.after('u'));
+  private static final LocalValue<Long> LAST =
+      LocalValue.of(RecordKind.UNLOGGED_RIGHTS, 'v', Codec.U64);
 
   /** The last change of a document's rights. */
   public record Change(long stamp, String collectionId, DocId docId) {}
@@ -41,35 +46,29 @@ public record UnloggedRights(Transaction transaction) {
     }
     LocalState local = transaction.local();
     String name = name(collection, docId);
-    byte[] index = indexKey(name);
-    byte[] earlier = local.get(Space.RIGHTS, index);
-    if (earlier != null) {
-      local.delete(Space.RIGHTS, earlier);
-    }
+    STAMPS.get(local, name).ifPresent(earlier -> CHANGES.delete(local, earlier));
     long stamp = Math.max(last() + 1, now.toEpochMilli());
-    local.put(Space.RIGHTS, key(stamp), Bytes.utf8(name).toArray());
-    local.put(Space.RIGHTS, index, key(stamp));
-    local.put(Space.RIGHTS, LAST, ByteBuffer.allocate(Long.BYTES).putLong(stamp).array());
+    CHANGES.put(local, stamp, name);
+    STAMPS.put(local, name, stamp);
+    LAST.set(local, stamp);
   }
 
   public boolean isListed(CollectionVersion collection, DocId docId) {
-    return transaction.local().get(Space.RIGHTS, indexKey(name(collection, docId))) != null;
+    return STAMPS.contains(transaction.local(), name(collection, docId));
   }
 
   /** Returns the stamp of the last change; 0 if there was none. */
   public long last() {
-    byte[] stored = transaction.local().get(Space.RIGHTS, LAST);
-    return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
+    return LAST.get(transaction.local()).orElse(0L);
   }
 
   /** Returns up to {@code max} changes after a stamp, oldest first. */
   public List<Change> after(long stamp, int max) {
-    return transaction.local().list(Space.RIGHTS, CHANGES, key(stamp + 1), max).stream()
+    return CHANGES.page(transaction.local(), stamp, max).entrySet().stream()
         .map(
             entry -> {
-              String[] name = new String(entry.value(), StandardCharsets.UTF_8).split("\0", 2);
-              long changed = ByteBuffer.wrap(entry.key()).getLong(CHANGES.length);
-              return new Change(changed, name[0], new DocId(name[1]));
+              String[] name = entry.getValue().split("\0", 2);
+              return new Change(entry.getKey(), name[0], new DocId(name[1]));
             })
         .toList();
   }
@@ -82,13 +81,5 @@ public record UnloggedRights(Transaction transaction) {
 
   private static String name(CollectionVersion collection, DocId docId) {
     return collection.collectionId() + '\0' + docId.text();
-  }
-
-  private static byte[] indexKey(String name) {
-    return Bytes.utf8("U" + name).toArray();
-  }
-
-  private static byte[] key(long stamp) {
-    return ByteBuffer.allocate(CHANGES.length + Long.BYTES).put(CHANGES).putLong(stamp).array();
   }
 }

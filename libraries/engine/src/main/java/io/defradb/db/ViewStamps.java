@@ -1,7 +1,6 @@
 package io.defradb.db;
 
 import io.defradb.acp.AccessStore;
-import io.defradb.db.LocalState.Space;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
@@ -20,9 +19,10 @@ import java.util.stream.Collectors;
  * rows.
  *
  * @param rights shows the stamps of committed revocations also to transactions that began earlier
+ * @param snapshot shows the stamps of the rows that this transaction reads
  */
 public record ViewStamps(
-    AccessStore rights, LocalState local, Catalog catalog, InstantSource clock) {
+    AccessStore rights, AccessStore snapshot, Catalog catalog, InstantSource clock) {
   /** The first byte of the keys, which share their space with the records of access control. */
   private static final byte DOMAIN = 3;
 
@@ -35,7 +35,7 @@ public record ViewStamps(
     byte[] stamp = Bytes.utf8(clock.instant().toString()).toArray();
     for (CollectionVersion view : viewsOf(collection)) {
       rights.put(key(REQUIRED, view), stamp);
-      local.delete(Space.ACCESS, key(REFRESHED, view));
+      snapshot.delete(key(REFRESHED, view));
     }
   }
 
@@ -117,8 +117,7 @@ public record ViewStamps(
 
   /** Returns whether no document has been withdrawn from a view since its last refresh. */
   public boolean isValid(CollectionVersion view) {
-    return Arrays.equals(
-        rights.get(key(REQUIRED, view)), local.get(Space.ACCESS, key(REFRESHED, view)));
+    return Arrays.equals(rights.get(key(REQUIRED, view)), snapshot.get(key(REFRESHED, view)));
   }
 
   /** Notes that this transaction computes the rows of a view. */
@@ -135,7 +134,7 @@ public record ViewStamps(
     }
     byte[] stamp = rights.get(key(REQUIRED, view));
     if (stamp != null) {
-      local.put(Space.ACCESS, key(REFRESHED, view), stamp);
+      snapshot.put(key(REFRESHED, view), stamp);
     }
   }
 

@@ -2,11 +2,13 @@ package io.defradb.engine;
 
 import io.defradb.db.Database;
 import io.defradb.db.ExternalAccess;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
+import io.defradb.db.local.Space;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * with the same ID, but would not know the owners, so that all documents would be public.
  */
 final class AccessBinding {
-  private static final byte[] KEY = {'n'};
+  private static final LocalValue<String> NAME =
+      LocalValue.of(RecordKind.ACCESS_BINDING, Codec.UTF8);
   private static final String LOCAL = "local";
 
   private AccessBinding() {}
@@ -28,8 +31,7 @@ final class AccessBinding {
   static void bind(Database database, @Nullable ExternalAccess external) {
     String wanted = external == null ? LOCAL : external.name();
     try (Transaction transaction = database.begin(true)) {
-      byte[] record = transaction.local().get(Space.EXTERNAL_ACCESS, KEY);
-      String stored = record == null ? LOCAL : new String(record, StandardCharsets.UTF_8);
+      String stored = NAME.get(transaction.local()).orElse(LOCAL);
       if (stored.equals(wanted)) {
         return;
       }
@@ -42,7 +44,7 @@ final class AccessBinding {
             "Configured",
             wanted);
       }
-      if (external != null && !transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty()) {
+      if (external != null && Space.FLEET.exists(transaction.local())) {
         throw new DefraException(
             ErrorCode.INVALID_CONFIG,
             "a member of a fleet needs the local access control",
@@ -51,7 +53,7 @@ final class AccessBinding {
       }
     }
     try (Transaction transaction = database.begin(false)) {
-      transaction.local().put(Space.EXTERNAL_ACCESS, KEY, wanted.getBytes(StandardCharsets.UTF_8));
+      NAME.set(transaction.local(), wanted);
       transaction.commit();
     }
   }

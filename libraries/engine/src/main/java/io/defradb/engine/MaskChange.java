@@ -1,14 +1,13 @@
 package io.defradb.engine;
 
 import io.defradb.dag.BlockCodec;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.local.Space;
 import io.defradb.db.merge.PendingCommitStore;
 import io.defradb.db.retention.marker.StoredMarker;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.DigestMask;
 import io.defradb.storage.WriteBatch;
-import java.nio.ByteBuffer;
 
 /**
  * Translates stored entries for a store that hides its digests with another key. A repaired store
@@ -19,9 +18,8 @@ record MaskChange(DigestMask from, DigestMask to) {
   void put(WriteBatch batch, ColumnFamily column, byte[] key, byte[] value) {
     if (column.equals(ColumnFamilies.PENDING)) {
       batch.put(column, to.key(BlockCodec.cid(value)), value);
-    } else if (column.equals(ColumnFamilies.LOCAL) && key[0] == Space.MERGE_WANT.number()) {
-      byte[] rest = PendingCommitStore.keyOf(key[1], value, to);
-      batch.put(column, ByteBuffer.allocate(1 + rest.length).put(key[0]).put(rest).array(), value);
+    } else if (column.equals(ColumnFamilies.LOCAL) && Space.MERGE_WANT.range().contains(key)) {
+      batch.put(column, PendingCommitStore.storedKey(key, value, to), value);
     } else if (column.equals(ColumnFamilies.INDEX)) {
       var marker = new StoredMarker(key, value).masked(from, to);
       batch.put(column, marker.key(), marker.value());

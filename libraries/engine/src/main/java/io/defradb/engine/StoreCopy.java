@@ -1,13 +1,15 @@
 package io.defradb.engine;
 
 import io.defradb.dag.BlockCodec;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.catalog.CatalogState;
 import io.defradb.db.catalog.CatalogStore;
 import io.defradb.db.feed.FeedState;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.local.Lifetime;
+import io.defradb.db.local.RecordKind;
+import io.defradb.db.local.Space;
 import io.defradb.db.log.Frame;
 import io.defradb.db.log.FrameWriter;
 import io.defradb.db.log.LogCodec;
@@ -16,7 +18,6 @@ import io.defradb.db.log.LogKeys;
 import io.defradb.db.log.LogRecord;
 import io.defradb.db.log.Origin;
 import io.defradb.db.retention.marker.MarkerIndex;
-import io.defradb.db.retention.marker.Markers;
 import io.defradb.db.verify.Observer;
 import io.defradb.db.verify.StoredBlocks;
 import io.defradb.error.DefraException;
@@ -46,6 +47,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +58,11 @@ import org.jspecify.annotations.Nullable;
 final class StoreCopy {
   private static final int BATCH_BYTES = 4 << 20;
 
-  private static final Set<Space> DERIVED = Set.of(Space.HEAD_SUM, Space.INDEX_ORDER);
+  private static final Set<Space> DERIVED =
+      Arrays.stream(RecordKind.values())
+          .filter(kind -> kind.is(Lifetime.DERIVED))
+          .map(RecordKind::space)
+          .collect(Collectors.toUnmodifiableSet());
 
   /**
    * The sequence numbers that are skipped if the end of the log is unknown, because peers may have
@@ -174,14 +180,14 @@ final class StoreCopy {
             FeedState.COLUMN)) {
       copy(column);
     }
-    if (isLost(Space.ACCESS.number())) {
+    if (isLost(Space.ACCESS)) {
       gaps(ColumnFamilies.LOCAL).forEach(gap -> requireFromMetadata(ColumnFamilies.LOCAL, gap));
     }
-    for (int space : List.of(Markers.ERASED_SPACE, Space.ERASURE.number())) {
+    for (Space space : List.of(Space.ERASED, Space.ERASURE)) {
       if (isLost(space)) {
         source.scanTables(
             ColumnFamilies.LOCAL,
-            range(space),
+            space.range(),
             (key, value) -> putIfLost(ColumnFamilies.LOCAL, key, value));
       }
     }
@@ -312,12 +318,12 @@ final class StoreCopy {
   }
 
   private void requireSafe() {
-    if (isLost(Space.ACCESS.number())
+    if (isLost(Space.ACCESS)
         && catalog().versions().values().stream().anyMatch(version -> version.policy() != null)) {
       throw unrepairable("the owners of protected documents are lost");
     }
     // Each erasure has a marker and an entry in the log.
-    if (isLost(Markers.ERASED_SPACE)
+    if (isLost(Space.ERASED)
         && hasGaps(LogKeys.ENTRIES)
         && (source.isOpen() || !source.areTablesIntact())) {
       throw unrepairable("it is no longer known which documents were erased");
@@ -352,7 +358,7 @@ final class StoreCopy {
   List<String> lostRecords() {
     List<String> lost = new ArrayList<>();
     for (Space space : Space.values()) {
-      if (!DERIVED.contains(space) && isLost(space.number())) {
+      if (!DERIVED.contains(space) && isLost(space)) {
         lost.add(space.name().toLowerCase(Locale.ROOT).replace('_', ' '));
       }
     }
@@ -369,8 +375,7 @@ final class StoreCopy {
 
   private boolean hasRetention() {
     try (Snapshot snapshot = target.snapshot();
-        Cursor records =
-            snapshot.cursor(ColumnFamilies.LOCAL, range(Space.RETENTION.number()), false)) {
+        Cursor records = snapshot.cursor(ColumnFamilies.LOCAL, Space.RETENTION.range(), false)) {
       return records.next();
     }
   }
@@ -381,15 +386,11 @@ final class StoreCopy {
     }
   }
 
-  private boolean isLost(int space) {
-    return KeyGaps.overlap(gaps(ColumnFamilies.LOCAL), range(space));
+  private boolean isLost(Space space) {
+    return KeyGaps.overlap(gaps(ColumnFamilies.LOCAL), space.range());
   }
 
   private List<KeyRange> gaps(ColumnFamily column) {
     return gaps.getOrDefault(column, List.of());
-  }
-
-  private static KeyRange range(int space) {
-    return KeyRange.prefix(new byte[] {(byte) space});
   }
 }

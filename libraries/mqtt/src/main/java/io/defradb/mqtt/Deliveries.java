@@ -1,14 +1,17 @@
 package io.defradb.mqtt;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.restore.BrokerSession;
 import io.defradb.mqtt.wire.Packet;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Sha256;
 import java.util.Arrays;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Recognizes the messages that a broker delivers again, by the last message of each packet ID, as
@@ -18,9 +21,22 @@ import java.util.Optional;
  */
 record Deliveries(LocalState local, RecentReleases releases) {
 
-  static final byte HELD = 'u';
-  static final byte[] SEQUENCE = {'l'};
-  static final byte[] ADOPTED = {'a'};
+  /** The digest of the last message of each packet ID. A zero byte follows once it is released. */
+  private static final LocalTable<Integer, byte[]> HELD =
+      LocalTable.of(
+          RecordKind.MQTT_PACKET,
+          new Codec<>(
+              (id, out) -> out.octet(id >> Byte.SIZE).octet(id),
+              in -> in.octet() << Byte.SIZE | in.octet()),
+          Codec.BYTES.map(Bytes::unsafeArray, Bytes::wrap));
+
+  private static final LocalValue<Sequence> SEQUENCE =
+      LocalValue.of(
+          RecordKind.MQTT_SESSION,
+          'l',
+          new Codec<>(
+              (it, out) -> out.varint(it.lastId).varint(it.awaited).varint(it.doubtfulId),
+              in -> new Sequence(in.small(), in.small(), in.small())));
 
   private static final int DIGEST_BYTES = 8;
   private static final int IDS = 65_535;
@@ -48,15 +64,15 @@ record Deliveries(LocalState local, RecentReleases releases) {
   /** Judges a message with QoS 1 or 2, and notes it as stored. */
   Verdict take(Packet.Publish message) {
     byte[] digest = digest(message);
-    byte[] known = local.get(Space.MQTT, key(message.id()));
+    byte[] known = HELD.get(local, message.id()).orElse(null);
     boolean isEqual =
         known != null && Arrays.equals(known, 0, DIGEST_BYTES, digest, 0, DIGEST_BYTES);
     boolean isResent = message.isResent() && message.qos() == 2;
     if (isResent && isEqual && Objects.requireNonNull(known).length == DIGEST_BYTES) {
       return Verdict.STORED;
     }
-    local.put(Space.MQTT, key(message.id()), message.qos() == 2 ? digest : released(digest));
-    Sequence sequence = sequence();
+    HELD.put(local, message.id(), message.qos() == 2 ? digest : released(digest));
+    Sequence sequence = SEQUENCE.get(local).orElse(new Sequence(0, 2, 0));
     boolean isBehind = sequence.lastId > 0 && isBehind(message.id(), sequence.lastId);
     if (message.isResent() && message.qos() == 1) {
       return Verdict.NEW; // all later messages follow again, too
@@ -76,27 +92,26 @@ record Deliveries(LocalState local, RecentReleases releases) {
         && hasGoneBack
         && releases.isAfterBreak()
         && (message.id() != 1 || sequence.doubtfulId != 0)) {
-      put(new Sequence(sequence.lastId, 0, message.id()));
+      SEQUENCE.set(local, new Sequence(sequence.lastId, 0, message.id()));
       return Verdict.DOUBTFUL;
     }
     if (!message.isResent()) {
       releases.noteNewIds();
     }
-    put(new Sequence(message.id(), isBehind ? RISING_MIN : Math.max(0, sequence.awaited - 1), 0));
-    if (local.get(Space.MQTT, ADOPTED) == null) {
+    SEQUENCE.set(
+        local,
+        new Sequence(message.id(), isBehind ? RISING_MIN : Math.max(0, sequence.awaited - 1), 0));
+    if (!BrokerSession.ADOPTED.exists(local)) {
       return Verdict.NEW;
     }
     if (!isResent) {
-      local.delete(Space.MQTT, ADOPTED);
+      BrokerSession.ADOPTED.delete(local);
     }
     return isResent ? Verdict.DOUBTFUL : Verdict.NEW;
   }
 
   void release(int id) {
-    byte[] known = local.get(Space.MQTT, key(id));
-    if (known != null) {
-      local.put(Space.MQTT, key(id), released(known));
-    }
+    HELD.get(local, id).ifPresent(known -> HELD.put(local, id, released(known)));
     releases.note(id);
   }
 
@@ -104,24 +119,13 @@ record Deliveries(LocalState local, RecentReleases releases) {
     return Math.floorMod(lastId - id, IDS) < IDS / 2;
   }
 
-  private Sequence sequence() {
-    return Optional.ofNullable(local.get(Space.MQTT, SEQUENCE))
-        .map(ByteSource::new)
-        .map(in -> new Sequence(in.small(), in.small(), in.small()))
-        .orElse(new Sequence(0, 2, 0));
-  }
-
-  private void put(Sequence sequence) {
-    var out = new ByteSink().varint(sequence.lastId).varint(sequence.awaited);
-    local.put(Space.MQTT, SEQUENCE, out.varint(sequence.doubtfulId).toBytes());
+  static void forget(LocalState local) {
+    SEQUENCE.delete(local);
+    HELD.clear(local);
   }
 
   private static byte[] released(byte[] digest) {
     return Arrays.copyOf(digest, DIGEST_BYTES + 1);
-  }
-
-  private static byte[] key(int id) {
-    return new byte[] {HELD, (byte) (id >> Byte.SIZE), (byte) id};
   }
 
   private static byte[] digest(Packet.Publish message) {

@@ -1,16 +1,18 @@
 package io.defradb.mqtt;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.fleet.mqtt.MqttIntake.Rejection;
 import io.defradb.mqtt.mapping.Message;
 import io.defradb.multiformats.Bytes;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -27,12 +29,16 @@ import java.util.Map;
  * {@code docs/formats/mqtt.md}. Not thread-safe.
  */
 final class KeptMessages {
-  static final int COUNT_MAX = 10_000;
+  static final int COUNT_MAX = RecordKind.MQTT_MESSAGE.max();
   static final int PAYLOAD_BYTES_MAX = 64 << 10;
   private static final int BYTES_MAX = 16 << 20;
   private static final int PAGE = 200;
   private static final int REASON_CHARS_MAX = 1000;
   private static final Duration INCOMPLETE_AGE_MAX = Duration.ofDays(7);
+
+  /** The number of the first message that the account counts, by collection. */
+  private static final LocalTable<String, Long> FIRST_COUNTED =
+      LocalTable.of(RecordKind.MQTT_TOTALS, 'f', Codec.TEXT, Codec.VARINT);
 
   /** Each kind has limits of its own, so that incomplete messages displace no rejected message. */
   enum Kind {
@@ -41,12 +47,12 @@ final class KeptMessages {
     /** The message lacks paths that may be wrong in the rule. Its reason lists their fields. */
     INCOMPLETE('j', 'i');
 
-    private final byte totals;
-    private final byte messages;
+    private final char totals;
+    private final char messages;
 
     Kind(char totals, char messages) {
-      this.totals = (byte) totals;
-      this.messages = (byte) messages;
+      this.totals = totals;
+      this.messages = messages;
     }
   }
 
@@ -54,6 +60,11 @@ final class KeptMessages {
 
   private final LocalState local;
   private final AccountStore account;
+  private final LocalValue<Bytes> totals;
+
+  /** The encoded messages by their numbers, because their bytes count towards the limit. */
+  private final LocalTable<Long, Bytes> messages;
+
   private long oldest;
   private long newest;
   private long count;
@@ -63,9 +74,11 @@ final class KeptMessages {
     this.kind = kind;
     local = transaction.local();
     account = new AccountStore(transaction);
-    byte[] totals = local.get(Space.MQTT, new byte[] {kind.totals});
-    if (totals != null) {
-      var in = new ByteSource(totals);
+    totals = LocalValue.of(RecordKind.MQTT_TOTALS, kind.totals, Codec.BYTES);
+    messages = LocalTable.of(RecordKind.MQTT_MESSAGE, kind.messages, Codec.U64, Codec.BYTES);
+    Bytes stored = totals.get(local).orElse(null);
+    if (stored != null) {
+      var in = new ByteSource(stored.unsafeArray());
       oldest = in.varint();
       newest = in.varint();
       count = in.varint();
@@ -100,7 +113,7 @@ final class KeptMessages {
       return;
     }
     if (account.count(Reason.MQTT_REJECTED, collection) == 0) {
-      local.put(Space.MQTT, firstCountedKey(collection), new ByteSink().varint(newest).toBytes());
+      FIRST_COUNTED.put(local, collection, newest);
     }
     account.add(Reason.MQTT_REJECTED, collection, 1, List.of());
   }
@@ -154,33 +167,24 @@ final class KeptMessages {
   void resolve(Rejection kept) {
     remove(kept.number());
     long counted = account.count(Reason.MQTT_REJECTED, kept.collection());
-    byte[] first = local.get(Space.MQTT, firstCountedKey(kept.collection()));
-    if (kind == Kind.REJECTED
-        && counted > 0
-        && first != null
-        && kept.number() >= new ByteSource(first).varint()) {
+    long first = FIRST_COUNTED.get(local, kept.collection()).orElse(Long.MAX_VALUE);
+    if (kind == Kind.REJECTED && counted > 0 && kept.number() >= first) {
       account.replace(Reason.MQTT_REJECTED, kept.collection(), counted - 1, List.of());
     }
   }
 
-  private static byte[] firstCountedKey(String collection) {
-    return new ByteSink().octet('f').text(collection).toBytes();
-  }
-
   List<Rejection> list(long after, int max) {
-    return local
-        .list(Space.MQTT, new byte[] {kind.messages}, key(Math.max(after + 1, oldest)), max)
-        .stream()
-        .map(KeptMessages::decode)
+    return messages.page(local, Math.max(0, Math.max(after, oldest - 1)), max).entrySet().stream()
+        .map(it -> decode(it.getKey(), it.getValue()))
         .toList();
   }
 
   /** Deletes a kept message, if it exists. */
   void remove(long number) {
-    byte[] stored = local.get(Space.MQTT, key(number));
+    Bytes stored = messages.get(local, number).orElse(null);
     if (stored != null) {
-      local.delete(Space.MQTT, key(number));
-      total(-1, -stored.length);
+      messages.delete(local, number);
+      total(-1, -stored.length());
     }
   }
 
@@ -195,13 +199,12 @@ final class KeptMessages {
             .prefixed(message.payload())
             .varint(message.size())
             .toBytes();
-    local.put(Space.MQTT, key(message.number()), value);
+    messages.put(local, message.number(), Bytes.wrap(value));
     total(1, value.length);
   }
 
-  private static Rejection decode(LocalState.Entry entry) {
-    var in = new ByteSource(entry.value());
-    long number = ByteBuffer.wrap(entry.key()).getLong(1);
+  private static Rejection decode(long number, Bytes stored) {
+    var in = new ByteSource(stored.unsafeArray());
     return new Rejection(
         number,
         Instant.EPOCH.plus(in.varint(), ChronoUnit.MICROS),
@@ -215,13 +218,9 @@ final class KeptMessages {
   private void total(int moreMessages, int moreBytes) {
     count += moreMessages;
     bytes += moreBytes;
-    local.put(
-        Space.MQTT,
-        new byte[] {kind.totals},
-        new ByteSink().varint(oldest).varint(newest).varint(count).varint(bytes).toBytes());
-  }
-
-  private byte[] key(long number) {
-    return ByteBuffer.allocate(1 + Long.BYTES).put(kind.messages).putLong(number).array();
+    totals.set(
+        local,
+        Bytes.wrap(
+            new ByteSink().varint(oldest).varint(newest).varint(count).varint(bytes).toBytes()));
   }
 }

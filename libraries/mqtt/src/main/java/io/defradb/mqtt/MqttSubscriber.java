@@ -3,6 +3,7 @@ package io.defradb.mqtt;
 import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.restore.BrokerSession;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.mqtt.MqttIntake;
@@ -144,7 +145,7 @@ public final class MqttSubscriber implements MqttIntake {
   private void subscribe(MqttSource source) throws IOException, InterruptedException {
     String clientId = source.clientId().isEmpty() ? storedClientId() : source.clientId();
     writer.watch.retain(source.topics());
-    StoredSession.State last =
+    BrokerSession.State last =
         database
             .read(it -> Optional.ofNullable(new StoredSession(it.local()).state()))
             .orElse(null);

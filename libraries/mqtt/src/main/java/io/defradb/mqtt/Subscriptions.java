@@ -5,6 +5,7 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
+import io.defradb.db.restore.BrokerSession;
 import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.fleet.mqtt.TopicFilter;
 import io.defradb.mqtt.wire.BrokerConnection;
@@ -32,7 +33,7 @@ final class Subscriptions {
   private final Database database;
   private final BrokerConnection connection;
   private final MqttSource source;
-  private final StoredSession.State state;
+  private final BrokerSession.State state;
 
   /** The filters whose retained messages the session has received before this connection. */
   private final List<TopicFilter> known = new ArrayList<>();
@@ -58,14 +59,14 @@ final class Subscriptions {
     this.database = database;
     this.connection = connection;
     this.source = source;
-    this.state = new StoredSession.State(source.broker(), clientId, new TreeMap<>());
+    this.state = new BrokerSession.State(source.broker(), clientId, new TreeMap<>());
     ConflictRetry.OWN.commit(database, transaction -> begin(transaction, hasSession));
   }
 
   private void begin(Transaction transaction, boolean hasSession) {
     known.clear();
     var session = new StoredSession(transaction.local());
-    StoredSession.State last = session.state();
+    BrokerSession.State last = session.state();
     boolean isSameClient = last != null && last.clientId().equals(state.clientId());
     if (last != null && isSameClient && hasSession) {
       state.filters().putAll(last.filters());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.LocalAccessControl;
 import io.defradb.acp.Principal;
 import io.defradb.db.CountingSnapshot;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.ValueRange;
 import io.defradb.db.feed.Feed;
@@ -13,6 +12,7 @@ import io.defradb.db.feed.FeedState;
 import io.defradb.db.index.DocumentIndexes;
 import io.defradb.db.index.IndexKeys;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.local.Space;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.order.OrderLimits;
 import io.defradb.db.order.OrderMaintainer;
@@ -40,7 +40,6 @@ import io.defradb.query.rule.PlanRules;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
-import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
@@ -288,7 +287,7 @@ final class OrderedNode implements AutoCloseable {
   /** Returns the stored size of all orders. */
   long orderBytes() {
     long bytes = 0;
-    var space = KeyRange.prefix(new byte[] {(byte) LocalState.Space.INDEX_ORDER.number()});
+    var space = Space.INDEX_ORDER.range();
     try (Snapshot snapshot = memory.snapshot();
         Cursor entries = snapshot.cursor(ColumnFamilies.LOCAL, space, false)) {
       while (entries.next()) {

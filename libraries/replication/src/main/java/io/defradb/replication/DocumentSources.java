@@ -1,11 +1,12 @@
 package io.defradb.replication;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -21,13 +22,22 @@ import java.util.List;
  */
 public final class DocumentSources {
   /** The first identities of a peer are kept, so that it cannot displace them. */
-  private static final int IDENTITIES_MAX = 8;
+  private static final int IDENTITIES_MAX = RecordKind.PEER_IDENTITY.max();
+
+  private static final GroupedTable<List<String>, String, Boolean> IDENTITIES =
+      GroupedTable.of(RecordKind.PEER_IDENTITY, Codec.NAMES, Codec.UTF8, Codec.EMPTY);
+  private static final GroupedTable<List<String>, DocId, Boolean> SOURCES =
+      GroupedTable.of(
+          RecordKind.DOCUMENT_SOURCE,
+          Codec.NAMES,
+          Codec.DOC_ID,
+          Codec.ofBytes(isSet -> isSet ? new byte[] {1} : new byte[0], it -> it.length > 0));
 
   private DocumentSources() {}
 
   /** Records an identity that a peer has proven. */
   public static void addIdentity(LocalState local, PeerId peer, String did) {
-    local.put(Space.RIGHTS, identityKey(peer, did), new byte[0]);
+    IDENTITIES.of(List.of(peer.toString())).put(local, did, true);
   }
 
   /** Returns whether {@link #addIdentity} should be called. */
@@ -38,14 +48,7 @@ public final class DocumentSources {
 
   /** Returns the DIDs that a peer has proven. */
   public static List<String> identities(LocalState local, PeerId peer) {
-    byte[] prefix = identityKey(peer, "");
-    return local.list(Space.RIGHTS, prefix).stream()
-        .map(entry -> new String(entry.key(), StandardCharsets.UTF_8).substring(prefix.length))
-        .toList();
-  }
-
-  private static byte[] identityKey(PeerId peer, String did) {
-    return Bytes.utf8("i" + peer + '\0' + did).toArray();
+    return IDENTITIES.of(List.of(peer.toString())).keys(local);
   }
 
   /**
@@ -55,28 +58,26 @@ public final class DocumentSources {
    */
   public static void add(
       LocalState local, String peerId, String collectionId, DocId docId, boolean isByEveryone) {
-    byte[] value = isByEveryone ? new byte[] {1} : new byte[0];
-    local.put(Space.RIGHTS, key(peerId, collectionId, docId.text()), value);
+    SOURCES.of(List.of(peerId, collectionId)).put(local, docId, isByEveryone);
   }
 
   /** Returns whether a source may have obtained a document by a relationship of {@code *}. */
   public static boolean isByEveryone(
       LocalState local, PeerId peer, String collectionId, DocId docId) {
-    byte[] value = local.get(Space.RIGHTS, key(peer.toString(), collectionId, docId.text()));
-    return value != null && value.length > 0;
+    return of(peer, collectionId).get(local, docId).orElse(false);
   }
 
   /** Returns whether a peer is a source of a document. */
   public static boolean contains(LocalState local, PeerId peer, String collectionId, DocId docId) {
-    return local.get(Space.RIGHTS, key(peer.toString(), collectionId, docId.text())) != null;
+    return of(peer, collectionId).contains(local, docId);
   }
 
   /** Returns whether a peer is a source of any document of a collection. */
   public static boolean containsAny(LocalState local, PeerId peer, String collectionId) {
-    return !local.list(Space.RIGHTS, key(peer.toString(), collectionId, ""), 1).isEmpty();
+    return !of(peer, collectionId).isEmpty(local);
   }
 
-  private static byte[] key(String peerId, String collectionId, String docId) {
-    return Bytes.utf8("s" + peerId + '\0' + collectionId + '\0' + docId).toArray();
+  private static LocalTable<DocId, Boolean> of(PeerId peer, String collectionId) {
+    return SOURCES.of(List.of(peer.toString(), collectionId));
   }
 }

@@ -4,7 +4,7 @@ import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.LogReader;
-import io.defradb.db.retention.policy.RetentionRecords;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.multiformats.Bytes;
 import java.nio.ByteBuffer;
 
@@ -31,10 +31,7 @@ public record KeeperPosition(Bytes end, Bytes removals) {
     long steps =
         catalog
             .activeById(collectionId)
-            .map(
-                it ->
-                    new RetentionRecords(transaction, it)
-                        .get(RetentionRecords.Figure.TRUNCATION_STEPS))
+            .map(it -> new Forgotten(transaction, it).truncationSteps())
             .orElse(0L);
     return dropped == 0 && steps == 0
         ? Bytes.EMPTY

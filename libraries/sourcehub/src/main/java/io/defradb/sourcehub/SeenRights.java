@@ -1,11 +1,12 @@
 package io.defradb.sourcehub;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import io.defradb.multiformats.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -18,31 +19,43 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 record SeenRights(LocalState local, ResourceId resource) {
+  private static final GroupedTable<List<String>, DocId, Seen> SEEN =
+      GroupedTable.of(
+          RecordKind.SEEN_RIGHTS,
+          Codec.NAMES,
+          Codec.DOC_ID,
+          new Codec<>(
+              (it, out) -> Codec.UTF8.writer().accept(it.actors, out.raw(it.digest.unsafeArray())),
+              in ->
+                  new Seen(
+                      Bytes.wrap(in.raw(ObjectRights.DIGEST_BYTES)),
+                      Codec.UTF8.reader().apply(in))));
+
+  private record Seen(Bytes digest, String actors) {}
+
   byte @Nullable [] digest(DocId docId) {
-    byte[] stored = local.get(Space.EXTERNAL_ACCESS, key(docId));
-    return stored == null ? null : Arrays.copyOf(stored, ObjectRights.DIGEST_BYTES);
+    return table().get(local, docId).map(it -> it.digest.toArray()).orElse(null);
   }
 
   /** Returns the actors that may have been able to read a document with its recorded rights. */
   List<String> actors(DocId docId) {
-    byte[] stored = local.get(Space.EXTERNAL_ACCESS, key(docId));
-    if (stored == null) {
+    String actors = table().get(local, docId).map(Seen::actors).orElse(null);
+    if (actors == null) {
       return List.of();
     }
-    int start = ObjectRights.DIGEST_BYTES;
-    String actors = new String(stored, start, stored.length - start, StandardCharsets.UTF_8);
     // Earlier releases have recorded only the digest.
     return actors.isEmpty() ? List.of(ObjectRights.EVERYONE) : actors.lines().toList();
   }
 
   void put(DocId docId, ObjectRights rights) {
-    byte[] actors = String.join("\n", rights.actors()).getBytes(StandardCharsets.UTF_8);
-    var value = ByteBuffer.allocate(ObjectRights.DIGEST_BYTES + actors.length);
-    local.put(Space.EXTERNAL_ACCESS, key(docId), value.put(rights.digest()).put(actors).array());
+    table()
+        .put(
+            local,
+            docId,
+            new Seen(Bytes.wrap(rights.digest()), String.join("\n", rights.actors())));
   }
 
-  private byte[] key(DocId docId) {
-    return ("r" + resource.policyId() + '\0' + resource.name() + '\0' + docId.text())
-        .getBytes(StandardCharsets.UTF_8);
+  private LocalTable<DocId, Seen> table() {
+    return SEEN.of(List.of(resource.policyId(), resource.name()));
   }
 }

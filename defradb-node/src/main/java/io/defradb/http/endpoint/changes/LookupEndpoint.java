@@ -3,12 +3,12 @@ package io.defradb.http.endpoint.changes;
 import io.defradb.acp.DocumentAccess.Permission;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.CollectionInfo;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FormerReaders;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.document.DocId;
@@ -95,7 +95,7 @@ record LookupEndpoint(Feed feed, Database database) implements Endpoint {
     return info.evicts()
         || (collection == null
             ? info.hidesDocuments()
-            : !transaction.local().list(Space.LOST, new byte[0], 1).isEmpty());
+            : RecordKind.LOST_DOCUMENT.exists(transaction.local()));
   }
 
   private static @Nullable Found find(

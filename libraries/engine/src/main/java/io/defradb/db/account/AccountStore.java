@@ -1,15 +1,16 @@
 package io.defradb.db.account;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.LogReader;
 import io.defradb.document.DocId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -26,7 +27,9 @@ public final class AccountStore {
   /** The number of documents that an entry names. */
   public static final int NAMED_MAX = 256;
 
-  private static final int ENTRY = 'e';
+  /** By the label of the reason and the name of the collection. */
+  private static final LocalTable<Map.Entry<String, String>, StoredEntry> ENTRIES =
+      LocalTable.of(RecordKind.ACCOUNT_ENTRY, Codec.TEXT.and(Codec.TEXT), StoredEntry.CODEC);
 
   private final LocalState local;
   private final Supplier<LogReader> log;
@@ -104,17 +107,16 @@ public final class AccountStore {
   /** Returns the entries that are not acknowledged. */
   public List<AccountEntry> entries() {
     List<AccountEntry> entries = new ArrayList<>();
-    for (LocalState.Entry stored : records()) {
-      StoredEntry entry = StoredEntry.decode(stored.value());
+    for (var stored : ENTRIES.all(local).entrySet()) {
+      StoredEntry entry = stored.getValue();
       if (entry.count() > 0 && !entry.isAcknowledged()) {
-        var key = new ByteSource(stored.key());
-        key.octet();
+
         List<String> samples = entry.named().stream().map(DocId::text).toList();
         entries.add(
             new AccountEntry(
                 entry.state(),
-                key.text(),
-                key.text(),
+                stored.getKey().getKey(),
+                stored.getKey().getValue(),
                 entry.count(),
                 samples,
                 entry.acknowledgedSeq()));
@@ -180,11 +182,11 @@ public final class AccountStore {
       Predicate<AccountEntry> isSelected, List<DerivedEntry> derived, long derivedSeq) {
     List<AccountEntry> selected = new ArrayList<>(entries().stream().filter(isSelected).toList());
     for (AccountEntry entry : selected) {
-      byte[] key = key(entry.reason(), entry.collection());
-      StoredEntry old = read(key, entry.state());
+      var key = Map.entry(entry.reason(), entry.collection());
+      StoredEntry old = ENTRIES.get(local, key).orElseThrow();
       // The number is part of the next ID, so it must change even if the log has not grown.
       long seq = Math.max(old.acknowledgedSeq() + 1, log.get().newestSeq());
-      local.put(Space.ACCOUNT, key, old.acknowledged(seq).encode());
+      ENTRIES.put(local, key, old.acknowledged(seq));
     }
     for (DerivedEntry entry : derived) {
       AccountEntry shown = show(entry).filter(isSelected).orElse(null);
@@ -198,32 +200,21 @@ public final class AccountStore {
     return selected;
   }
 
-  private List<LocalState.Entry> records() {
-    return local.list(Space.ACCOUNT, new byte[] {ENTRY});
-  }
-
   private StoredEntry read(Reason reason, String collection) {
-    return read(key(reason.label(), collection), reason.state());
-  }
-
-  private StoredEntry read(byte[] key, AccountEntry.State state) {
-    byte[] stored = local.get(Space.ACCOUNT, key);
-    return stored == null ? StoredEntry.empty(state) : StoredEntry.decode(stored);
+    return ENTRIES
+        .get(local, Map.entry(reason.label(), collection))
+        .orElse(StoredEntry.empty(reason.state()));
   }
 
   private void write(Reason reason, String collection, StoredEntry old, StoredEntry next) {
     if (next.equals(old)) {
       return;
     }
-    byte[] key = key(reason.label(), collection);
+    var key = Map.entry(reason.label(), collection);
     if (next.count() == 0 && next.acknowledgedSeq() == 0) {
-      local.delete(Space.ACCOUNT, key);
+      ENTRIES.delete(local, key);
     } else {
-      local.put(Space.ACCOUNT, key, next.encode());
+      ENTRIES.put(local, key, next);
     }
-  }
-
-  private static byte[] key(String reason, String collection) {
-    return new ByteSink().octet(ENTRY).text(reason).text(collection).toBytes();
   }
 }

@@ -1,9 +1,12 @@
 package io.defradb.db.account;
 
 import io.defradb.db.DeliveryProgress.Undelivered;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
@@ -29,7 +32,13 @@ public record DeliveryMarks(Map<String, Long> delivered, long settledSeq, Bytes 
   private static final DeliveryMarks NONE = new DeliveryMarks(Map.of(), 0, Bytes.EMPTY);
   private static final int FILTERS_MAX = 16;
   private static final int REMOVED_AT_ONCE = 1_000;
-  private static final int VERSION = 1;
+  private static final LocalTable<String, DeliveryMarks> MARKS =
+      LocalTable.of(
+          RecordKind.DELIVERY_MARKS,
+          Codec.TEXT,
+          new Codec<>(DeliveryMarks::encode, DeliveryMarks::decode).after(1));
+  private static final GroupedTable<String, String, Long> CONFIRMED =
+      GroupedTable.of(RecordKind.CONFIRMED_DOCUMENT, Codec.TEXT, Codec.TEXT, Codec.VARINT);
 
   public DeliveryMarks {
     delivered = Collections.unmodifiableMap(new TreeMap<>(delivered));
@@ -37,14 +46,10 @@ public record DeliveryMarks(Map<String, Long> delivered, long settledSeq, Bytes 
 
   /** Reads the marks of a collection. */
   public static DeliveryMarks read(LocalState local, String collectionId) {
-    byte[] stored = local.get(Space.ACCOUNT, key(collectionId));
-    if (stored == null) {
-      return NONE;
-    }
-    var in = new ByteSource(stored);
-    if (in.octet() != VERSION) {
-      throw ByteSource.corrupt(null);
-    }
+    return MARKS.get(local, collectionId).orElse(NONE);
+  }
+
+  private static DeliveryMarks decode(ByteSource in) {
     Map<String, Long> delivered = new TreeMap<>();
     for (int i = in.count(); i > 0; i--) {
       delivered.put(in.text(), in.varint());
@@ -55,8 +60,8 @@ public record DeliveryMarks(Map<String, Long> delivered, long settledSeq, Bytes 
   /** Returns the commits that may be undelivered, for a node whose replication is not running. */
   public static Undelivered undelivered(Transaction snapshot, CollectionVersion collection) {
     DeliveryMarks marks = read(snapshot.local(), collection.collectionId());
-    boolean hasReplicator = !snapshot.local().list(Space.REPLICATOR, new byte[] {'r'}, 1).isEmpty();
-    return marks.equals(NONE) || !hasReplicator
+
+    return marks.equals(NONE) || !RecordKind.REPLICATOR.exists(snapshot.local())
         ? Undelivered.NONE
         : new Undelivered(marks.settledSeq, entry -> true);
   }
@@ -98,36 +103,30 @@ public record DeliveryMarks(Map<String, Long> delivered, long settledSeq, Bytes 
 
   /** Stores the marks of a collection. */
   public void write(LocalState local, String collectionId) {
-    var out = new ByteSink().octet(VERSION).varint(delivered.size());
+    MARKS.put(local, collectionId, this);
+  }
+
+  private void encode(ByteSink out) {
+    out.varint(delivered.size());
     delivered.forEach((filter, seq) -> out.text(filter).varint(seq));
-    local.put(
-        Space.ACCOUNT, key(collectionId), out.varint(settledSeq).prefixed(examination).toBytes());
+    out.varint(settledSeq).prefixed(examination);
   }
 
   /** Returns the position up to which a receiver has confirmed one document; 0 if none has. */
   public static long confirmedSeq(LocalState local, String collectionId, DocId docId) {
-    byte[] stored = local.get(Space.ACCOUNT, documents(collectionId).text(docId.text()).toBytes());
-    return stored == null ? 0 : new ByteSource(stored).varint();
+    return CONFIRMED.of(collectionId).get(local, docId.text()).orElse(0L);
   }
 
   /** Stores that a receiver has a document's commits up to a position, although no mark says so. */
   public static void confirm(LocalState local, String collectionId, DocId docId, long seq) {
-    byte[] key = documents(collectionId).text(docId.text()).toBytes();
-    local.put(Space.ACCOUNT, key, new ByteSink().varint(seq).toBytes());
+    CONFIRMED.of(collectionId).put(local, docId.text(), seq);
   }
 
   /** Removes some of the confirmations of single documents that these marks cover. */
   public void removeCovered(LocalState local, String collectionId) {
-    local.list(Space.ACCOUNT, documents(collectionId).toBytes(), REMOVED_AT_ONCE).stream()
-        .filter(entry -> new ByteSource(entry.value()).varint() <= completeSeq())
-        .forEach(entry -> local.delete(Space.ACCOUNT, entry.key()));
-  }
-
-  private static ByteSink documents(String collectionId) {
-    return new ByteSink().octet('c').text(collectionId);
-  }
-
-  private static byte[] key(String collectionId) {
-    return new ByteSink().octet('m').text(collectionId).toBytes();
+    LocalTable<String, Long> confirmed = CONFIRMED.of(collectionId);
+    confirmed.page(local, null, REMOVED_AT_ONCE).entrySet().stream()
+        .filter(it -> it.getValue() <= completeSeq())
+        .forEach(it -> confirmed.delete(local, it.getKey()));
   }
 }

@@ -1,6 +1,7 @@
 package io.defradb.db.account;
 
 import io.defradb.db.account.AccountEntry.State;
+import io.defradb.db.local.Codec;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
@@ -20,7 +21,8 @@ import java.util.Set;
  */
 record StoredEntry(
     State state, List<DocId> named, long unnamed, boolean isAcknowledged, long acknowledgedSeq) {
-  private static final int VERSION = 1;
+  static final Codec<StoredEntry> CODEC =
+      new Codec<>(StoredEntry::write, StoredEntry::read).after(1);
 
   static StoredEntry empty(State state) {
     return new StoredEntry(state, List.of(), 0, false, 0);
@@ -58,18 +60,13 @@ record StoredEntry(
     return other.count() <= count() && (unnamed > 0 || Set.copyOf(named).containsAll(other.named));
   }
 
-  byte[] encode() {
-    var out = new ByteSink().octet(VERSION).bool(state == State.LOST).bool(isAcknowledged);
+  private void write(ByteSink out) {
+    out.bool(state == State.LOST).bool(isAcknowledged);
     out.varint(acknowledgedSeq).varint(unnamed).varint(named.size());
     named.forEach(docId -> out.text(docId.text()));
-    return out.toBytes();
   }
 
-  static StoredEntry decode(byte[] stored) {
-    var in = new ByteSource(stored);
-    if (in.octet() != VERSION) {
-      throw ByteSource.corrupt(null);
-    }
+  private static StoredEntry read(ByteSource in) {
     State state = in.bool() ? State.LOST : State.WITHHELD;
     boolean isAcknowledged = in.bool();
     long acknowledgedSeq = in.varint();

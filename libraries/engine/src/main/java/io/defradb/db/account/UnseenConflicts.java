@@ -1,14 +1,12 @@
 package io.defradb.db.account;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -19,7 +17,15 @@ import java.util.stream.Stream;
  * their commits, and no values. Collections are given by their short IDs.
  */
 public record UnseenConflicts(LocalState local) {
-  private static final byte[] ENABLED = {'e'};
+  private static final LocalValue<Boolean> ENABLED =
+      LocalValue.of(RecordKind.CONFLICT_SWITCH, Codec.EMPTY.after(1));
+  private static final GroupedTable<Integer, DocId, List<Pair>> CONFLICTS =
+      GroupedTable.byCollection(
+          RecordKind.UNSEEN_CONFLICT,
+          Codec.DOC_ID,
+          new Codec<Pair>(
+                  (it, out) -> out.cid(it.received).cid(it.own), in -> new Pair(in.cid(), in.cid()))
+              .list());
   private static final int PER_DOCUMENT_MAX = 256;
 
   /** A received commit, and the own commit that it has met. */
@@ -27,14 +33,14 @@ public record UnseenConflicts(LocalState local) {
 
   /** Begins to record conflicts. A node never does, because no application would see them. */
   public void enable() {
-    if (local.get(Space.UNSEEN_CONFLICT, ENABLED) == null) {
-      local.put(Space.UNSEEN_CONFLICT, ENABLED, new byte[] {1});
+    if (!ENABLED.exists(local)) {
+      ENABLED.set(local, true);
     }
   }
 
   /** Adds a conflict. Beyond the limit of a document, it replaces the last conflict. */
   public void add(int collection, DocId docId, Pair pair) {
-    if (local.get(Space.UNSEEN_CONFLICT, ENABLED) != null) {
+    if (ENABLED.exists(local)) {
       put(
           collection,
           docId,
@@ -46,21 +52,12 @@ public record UnseenConflicts(LocalState local) {
 
   /** Returns the conflicts of a document, the oldest first. */
   public List<Pair> of(int collection, DocId docId) {
-    byte[] stored = local.get(Space.UNSEEN_CONFLICT, key(collection, docId.text()));
-    return stored == null
-        ? List.of()
-        : new ByteSource(stored).list(in -> new Pair(in.cid(), in.cid()));
+    return CONFLICTS.of(collection).get(local, docId).orElse(List.of());
   }
 
   /** Returns the first documents with conflicts. */
   public List<DocId> documents(int collection, int max) {
-    byte[] prefix = key(collection, "");
-    return local.list(Space.UNSEEN_CONFLICT, prefix, max).stream()
-        .map(
-            entry ->
-                new DocId(
-                    Bytes.wrap(entry.key()).slice(prefix.length, entry.key().length).toUtf8()))
-        .toList();
+    return CONFLICTS.of(collection).keys(local, null, max);
   }
 
   public void remove(int collection, DocId docId, Predicate<Pair> isSeen) {
@@ -72,19 +69,9 @@ public record UnseenConflicts(LocalState local) {
 
   private void put(int collection, DocId docId, List<Pair> pairs) {
     if (pairs.isEmpty()) {
-      local.delete(Space.UNSEEN_CONFLICT, key(collection, docId.text()));
-      return;
+      CONFLICTS.of(collection).delete(local, docId);
+    } else {
+      CONFLICTS.of(collection).put(local, docId, pairs);
     }
-    var out = new ByteSink().varint(pairs.size());
-    pairs.forEach(pair -> out.cid(pair.received).cid(pair.own));
-    local.put(Space.UNSEEN_CONFLICT, key(collection, docId.text()), out.toBytes());
-  }
-
-  private static byte[] key(int collection, String docId) {
-    return ByteBuffer.allocate(1 + Integer.BYTES + docId.length())
-        .put((byte) 'd')
-        .putInt(collection)
-        .put(docId.getBytes(StandardCharsets.US_ASCII))
-        .array();
   }
 }

@@ -1,8 +1,8 @@
 package io.defradb.db.catalog;
 
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.local.RecordKind;
 import io.defradb.logging.Loggers;
 import io.defradb.storage.ColumnFamily;
 import io.defradb.storage.Cursor;
@@ -11,7 +11,8 @@ import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -29,21 +30,16 @@ public final class RemovedData {
   private record Part(ColumnFamily columnFamily, KeyRange range) {}
 
   private static List<Part> parts(int shortId) {
-    byte[] prefix = DocumentKey.prefix(shortId);
-    return List.of(
-        new Part(ColumnFamilies.STATE, KeyRange.prefix(prefix)),
-        new Part(ColumnFamilies.INDEX, KeyRange.prefix(prefix)),
-        new Part(ColumnFamilies.LOCAL, local(Space.VIEW_ROW, prefix)),
-        new Part(ColumnFamilies.LOCAL, local(Space.HISTORY_CUT, prefix)),
-        new Part(ColumnFamilies.LOCAL, local(Space.FIELD_KEY, prefix)),
-        new Part(ColumnFamilies.LOCAL, local(Space.INGEST_SOURCE, prefix)),
-        new Part(ColumnFamilies.LOCAL, local(Space.FORMER_READER, prefix)),
-        new Part(ColumnFamilies.LOCAL, local(Space.LATE_FIELD, prefix)));
-  }
-
-  private static KeyRange local(Space space, byte[] prefix) {
-    return KeyRange.prefix(
-        ByteBuffer.allocate(1 + prefix.length).put((byte) space.number()).put(prefix).array());
+    KeyRange documents = DocumentKey.range(shortId);
+    List<Part> parts =
+        new ArrayList<>(
+            List.of(
+                new Part(ColumnFamilies.STATE, documents),
+                new Part(ColumnFamilies.INDEX, documents)));
+    Arrays.stream(RecordKind.values())
+        .flatMap(kind -> kind.dropped(shortId))
+        .forEach(range -> parts.add(new Part(ColumnFamilies.LOCAL, range)));
+    return parts;
   }
 
   private static void delete(WriteBatch batch, Part part) {

@@ -1,9 +1,10 @@
 package io.defradb.db.catalog;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.LogEntry;
-import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.json.CollectionVersionCodec;
 import java.util.Optional;
@@ -14,6 +15,17 @@ import org.jspecify.annotations.Nullable;
  * as of an earlier point returns to that version.
  */
 public record TypeHistory(LocalState local) {
+  private static final LocalTable<String, Before> STATES =
+      LocalTable.of(
+          RecordKind.EARLIER_TYPE,
+          Codec.UTF8,
+          Codec.ofBytes(
+              it ->
+                  it.active == null ? new byte[0] : new CollectionVersionCodec().encode(it.active),
+              stored ->
+                  new Before(
+                      stored.length == 0 ? null : new CollectionVersionCodec().decode(stored))));
+
   /**
    * The state of a collection before a change.
    *
@@ -24,23 +36,17 @@ public record TypeHistory(LocalState local) {
   /** Records the state before a SCHEMA entry, unless the collection had only inactive versions. */
   public void add(LogEntry entry, CatalogState before, String collectionId) {
     CollectionVersion active = before.activeById().get(collectionId);
-    if (active != null) {
-      local.put(Space.RESTORE, key(entry), new CollectionVersionCodec().encode(active));
-    } else if (!before.shortIds().containsKey(collectionId)) {
-      local.put(Space.RESTORE, key(entry), new byte[0]);
+    if (active != null || !before.shortIds().containsKey(collectionId)) {
+      STATES.put(local, key(entry), new Before(active));
     }
   }
 
   /** Returns the state before a SCHEMA entry; empty if it is unknown. */
   public Optional<Before> find(LogEntry entry) {
-    return Optional.ofNullable(local.get(Space.RESTORE, key(entry)))
-        .map(
-            stored ->
-                new Before(
-                    stored.length == 0 ? null : new CollectionVersionCodec().decode(stored)));
+    return STATES.get(local, key(entry));
   }
 
-  private static byte[] key(LogEntry entry) {
-    return Bytes.utf8("t" + entry.time() + entry.schemaVersionId()).toArray();
+  private static String key(LogEntry entry) {
+    return entry.time() + entry.schemaVersionId();
   }
 }

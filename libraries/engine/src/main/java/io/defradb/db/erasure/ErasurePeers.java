@@ -1,7 +1,7 @@
 package io.defradb.db.erasure;
 
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Space;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,7 @@ public interface ErasurePeers {
 
   /** Returns why other nodes would ignore the orders of this node; empty if they may not. */
   default String reasonAgainstIssuing(Transaction transaction) {
-    return transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty()
+    return !Space.FLEET.exists(transaction.local())
         ? ""
         : "a member of a fleet issues orders only while its network is running";
   }

@@ -1,10 +1,10 @@
 package io.defradb.db.erasure;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
-import io.defradb.multiformats.Bytes;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -16,11 +16,26 @@ import org.jspecify.annotations.Nullable;
  * docs/formats/erasure.md}.
  */
 public record ErasureRecords(LocalState local) {
-  private static final String ORDER = "o";
-  private static final String RECEIPT = "r";
-  private static final String WAITING = "w";
-  private static final String APPLIED = "a";
-  private static final String HOLDERS = "h";
+  private static final LocalTable<String, AcceptedOrder> ORDERS =
+      LocalTable.of(
+          RecordKind.ERASURE_ORDER,
+          'o',
+          Codec.UTF8,
+          new Codec<>(AcceptedOrder::write, AcceptedOrder::read));
+  private static final LocalTable<String, Boolean> WAITING =
+      LocalTable.of(RecordKind.ERASURE_ORDER, 'w', Codec.UTF8, Codec.EMPTY);
+  private static final LocalTable<String, Long> APPLIED =
+      LocalTable.of(RecordKind.ERASURE_ORDER, 'a', Codec.UTF8, Codec.VARINT);
+  private static final LocalTable<String, List<String>> HOLDERS =
+      LocalTable.of(RecordKind.ERASURE_ORDER, 'h', Codec.UTF8, Codec.TEXTS);
+
+  /** By the ID of the order and the signer. */
+  private static final GroupedTable<String, String, Signed> RECEIPTS =
+      GroupedTable.of(
+          RecordKind.ERASURE_RECEIPT,
+          Codec.UTF8,
+          Codec.UTF8,
+          new Codec<>(Signed::write, Signed::read));
 
   /** Returns the journal whose records are {@link AcceptedOrder}s. */
   public Journal orders() {
@@ -33,89 +48,73 @@ public record ErasureRecords(LocalState local) {
   }
 
   public Optional<AcceptedOrder> order(String id) {
-    return read(ORDER + id).map(AcceptedOrder::read);
+    return ORDERS.get(local, id);
   }
 
   /** Returns the orders whose IDs follow {@code after}, sorted by ID. */
   List<AcceptedOrder> ordersAfter(String after, int max) {
-    return local.list(Space.ERASURE, key(ORDER), key(ORDER + after + '\0'), max).stream()
-        .map(entry -> AcceptedOrder.read(new ByteSource(entry.value())))
-        .toList();
+    return List.copyOf(ORDERS.page(local, after, max).values());
   }
 
   /** Stores an order as work that remains to be done. */
   void putOrder(String id, AcceptedOrder order) {
-    orders().put(key(ORDER + id), order.write(new ByteSink()).toBytes());
-    local.put(Space.ERASURE, key(WAITING + id), new byte[0]);
-    local.delete(Space.ERASURE, key(APPLIED + id));
+    orders().put(ORDERS, id, order);
+    WAITING.put(local, id, true);
+    APPLIED.delete(local, id);
   }
 
   /** Returns the IDs of the nodes that may have had an order's documents; empty if any may. */
   Optional<Set<String>> holders(String id) {
-    return read(HOLDERS + id).map(in -> new TreeSet<>(in.list(ByteSource::text)));
+    return HOLDERS.get(local, id).map(TreeSet::new);
   }
 
   /** Stores the {@link #holders}; {@code null} = any node. */
   void setHolders(String id, @Nullable Set<String> holders) {
     if (holders == null) {
-      local.delete(Space.ERASURE, key(HOLDERS + id));
+      HOLDERS.delete(local, id);
     } else {
-      var out = new ByteSink().varint(holders.size());
-      holders.forEach(out::text);
-      local.put(Space.ERASURE, key(HOLDERS + id), out.toBytes());
+      HOLDERS.put(local, id, List.copyOf(holders));
     }
   }
 
   /** Returns the IDs of the orders that this node has not completed. */
   List<String> waiting(int max) {
-    return local.list(Space.ERASURE, key(WAITING), max).stream()
-        .map(entry -> Bytes.wrap(entry.key()).toUtf8().substring(WAITING.length()))
-        .toList();
+    return WAITING.keys(local, null, max);
   }
 
   boolean isWaiting(String id) {
-    return read(WAITING + id).isPresent();
+    return WAITING.contains(local, id);
   }
 
   /** Returns the end of the log at the time when the documents had left the queries. */
   Optional<Long> appliedSeq(String id) {
-    return read(APPLIED + id).map(ByteSource::varint);
+    return APPLIED.get(local, id);
   }
 
   void setApplied(String id, long seq) {
-    local.put(Space.ERASURE, key(APPLIED + id), new ByteSink().varint(seq).toBytes());
+    APPLIED.put(local, id, seq);
   }
 
   /** Stores the receipt of this node, which ends the work on an order. */
   void complete(Receipt receipt) {
     putReceipt(receipt.orderId(), Signed.own(receipt.encode()));
-    local.delete(Space.ERASURE, key(WAITING + receipt.orderId()));
+    WAITING.delete(local, receipt.orderId());
   }
 
   /** Returns the receipt of a node; {@code signer} is empty for this node. */
   Optional<Receipt> receipt(String id, String signer) {
-    return read(RECEIPT + id + signer).map(in -> Receipt.decode(Signed.read(in).payload()));
+    return RECEIPTS.of(id).get(local, signer).map(it -> Receipt.decode(it.payload()));
   }
 
   List<Signed> receipts(String id) {
-    return local.list(Space.ERASURE, key(RECEIPT + id)).stream()
-        .map(entry -> Signed.read(new ByteSource(entry.value())))
-        .toList();
+    return RECEIPTS.of(id).values(local);
   }
 
   int countReceipts(String id) {
-    return local.count(Space.ERASURE, key(RECEIPT + id));
+    return RECEIPTS.of(id).count(local);
   }
 
   void putReceipt(String id, Signed receipt) {
-    receipts().put(key(RECEIPT + id + receipt.signer()), receipt.write(new ByteSink()).toBytes());
-  }
-
-  private Optional<ByteSource> read(String key) {
-    return Optional.ofNullable(local.get(Space.ERASURE, key(key))).map(ByteSource::new);
-  }
-
-  static byte[] key(String text) {
-    return Bytes.utf8(text).unsafeArray();
+    receipts().put(RECEIPTS.of(id), receipt.signer(), receipt);
   }
 }

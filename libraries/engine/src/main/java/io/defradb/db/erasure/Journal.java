@@ -1,14 +1,15 @@
 package io.defradb.db.erasure;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
+import io.defradb.db.local.Space;
 import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Sha256;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
-import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
@@ -22,24 +23,26 @@ public record Journal(LocalState local, char letter) {
   private static final int POSITION_BYTES = Long.BYTES + HASH_BYTES;
   private static final Bytes START = Bytes.wrap(new byte[POSITION_BYTES]);
 
-  /** Stores a record, or a new version of it. */
-  void put(byte[] key, byte[] value) {
+  /** Stores a record of a table in the space of erasures, or a new version of it. */
+  <K, V> void put(LocalTable<K, V> table, K key, V value) {
+    table.put(local, key, value);
+    byte[] stored = table.storedKey(key);
+    Bytes name = Bytes.wrap(stored).slice(1, stored.length);
     Bytes last = end();
-    byte[] hash = Sha256.hash(new ByteSink().prefixed(last).prefixed(Bytes.wrap(value)).toBytes());
-    byte[] position =
-        ByteBuffer.allocate(POSITION_BYTES).putLong(seq(last) + 1).put(hash, 0, HASH_BYTES).array();
-    local.put(Space.ERASURE, key, value);
-    local.put(
-        Space.ERASURE,
-        entryKey(seq(last) + 1),
-        new ByteSink().prefixed(Bytes.wrap(position)).prefixed(Bytes.wrap(key)).toBytes());
-    local.put(Space.ERASURE, new byte[] {(byte) letter}, position);
+    byte[] hash = Sha256.hash(new ByteSink().prefixed(last).prefixed(record(name)).toBytes());
+    Bytes position =
+        Bytes.wrap(
+            ByteBuffer.allocate(POSITION_BYTES)
+                .putLong(seq(last) + 1)
+                .put(hash, 0, HASH_BYTES)
+                .array());
+    changes().put(local, seq(position), new Change(position, name));
+    endPosition().set(local, position);
   }
 
   /** Returns the position after the last change. */
   public Bytes end() {
-    byte[] stored = local.get(Space.ERASURE, new byte[] {(byte) letter});
-    return stored == null ? START : Bytes.wrap(stored);
+    return endPosition().get(local).orElse(START);
   }
 
   public boolean isEmpty() {
@@ -55,33 +58,46 @@ public record Journal(LocalState local, char letter) {
   public Bytes read(Bytes after, Predicate<Bytes> reader) {
     Bytes position = contains(after) ? after : START;
     while (true) {
-      byte[] entry = local.get(Space.ERASURE, entryKey(seq(position) + 1));
-      if (entry == null) {
+      Change change = changes().get(local, seq(position) + 1).orElse(null);
+      if (change == null) {
         return position;
       }
-      var in = new ByteSource(entry);
-      position = in.prefixed();
-      byte[] value = Objects.requireNonNull(local.get(Space.ERASURE, in.prefixed().unsafeArray()));
-      if (!reader.test(Bytes.wrap(value))) {
+      position = change.position;
+      if (!reader.test(record(change.key))) {
         return position;
       }
     }
   }
 
   private boolean contains(Bytes position) {
-    byte[] entry =
-        position.length() == POSITION_BYTES
-            ? local.get(Space.ERASURE, entryKey(seq(position)))
-            : null;
-    return entry != null
-        && Arrays.equals(new ByteSource(entry).prefixed().unsafeArray(), position.unsafeArray());
+    return position.length() == POSITION_BYTES
+        && changes()
+            .get(local, seq(position))
+            .filter(it -> it.position.equals(position))
+            .isPresent();
   }
 
   private static long seq(Bytes position) {
     return ByteBuffer.wrap(position.unsafeArray()).getLong();
   }
 
-  private byte[] entryKey(long seq) {
-    return ByteBuffer.allocate(1 + Long.BYTES).put((byte) letter).putLong(seq).array();
+  private Bytes record(Bytes key) {
+    return Space.ERASURE.stored(local, key).orElseThrow();
+  }
+
+  private LocalTable<Long, Change> changes() {
+    return LocalTable.of(RecordKind.ERASURE_JOURNAL, letter, Codec.U64, Change.CODEC);
+  }
+
+  private LocalValue<Bytes> endPosition() {
+    return LocalValue.of(RecordKind.ERASURE_JOURNAL, letter, Codec.BYTES);
+  }
+
+  /** An entry of the journal, with the key of the changed record in its space. */
+  private record Change(Bytes position, Bytes key) {
+    static final Codec<Change> CODEC =
+        new Codec<>(
+            (it, out) -> out.prefixed(it.position).prefixed(it.key),
+            in -> new Change(in.prefixed(), in.prefixed()));
   }
 }

@@ -1,9 +1,9 @@
 package io.defradb.db.erasure;
 
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.erasure.DocumentTrace.Evidence;
 import io.defradb.db.feed.Publications;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.reclaim.Reclaimer;
 import io.defradb.db.txn.StoreDatabase;
@@ -298,7 +298,7 @@ public final class OrderProcessor {
       return 0;
     }
     boolean hasReaders =
-        !transaction.local().list(Space.FEED_CONSUMER, new byte[0], 1).isEmpty()
+        RecordKind.FEED_CONSUMER.exists(transaction.local())
             || Publications.of(transaction.local(), collection.name()).stream()
                 .anyMatch(it -> !it.isReleased());
     if (hasReaders && new Forgotten(transaction, collection).has(Forgotten.Cause.EXPIRY)) {

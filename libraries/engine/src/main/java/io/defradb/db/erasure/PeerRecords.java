@@ -1,9 +1,10 @@
 package io.defradb.db.erasure;
 
-import static io.defradb.db.erasure.ErasureRecords.key;
-
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
@@ -17,13 +18,19 @@ import java.util.TreeMap;
 /** Reads and writes what erasure remembers about peers, by their IDs, in a transaction. */
 public record PeerRecords(LocalState local) {
   /** The limit of peers that are remembered outside a fleet. */
-  public static final int KNOWN_MAX = 4_096;
+  public static final int KNOWN_MAX = RecordKind.ERASURE_CONTACT.max();
 
-  private static final String KNOWN = "k";
-  private static final String TRUSTED = "t";
-  private static final String POSITION = "p";
-  private static final String RESTORED = "s";
-  private static final String FORGOTTEN = "f";
+  private static final LocalTable<String, Contact> KNOWN =
+      LocalTable.of(
+          RecordKind.ERASURE_CONTACT, Codec.UTF8, new Codec<>(Contact::write, Contact::read));
+  private static final LocalTable<String, Boolean> TRUSTED =
+      LocalTable.of(RecordKind.ERASURE_PEER, 't', Codec.UTF8, Codec.EMPTY);
+  private static final LocalTable<String, Bytes> POSITIONS =
+      LocalTable.of(RecordKind.ERASURE_PEER, 'p', Codec.UTF8, Codec.BYTES);
+  private static final LocalTable<String, Long> FORGOTTEN =
+      LocalTable.of(RecordKind.ERASURE_PEER, 'f', Codec.UTF8, Codec.VARINT);
+  private static final LocalValue<Boolean> RESTORED =
+      LocalValue.of(RecordKind.ERASURE_STATE, 's', Codec.EMPTY);
 
   /** The last contact of a peer that is connected, or was when the node stopped. */
   public static final long CONNECTED = -1;
@@ -34,47 +41,46 @@ public record PeerRecords(LocalState local) {
    * @param isCapable whether it understands orders
    * @param lastSeq the end of the log when it was last connected, or {@link #CONNECTED}
    */
-  public record Contact(boolean isCapable, long lastSeq) {}
+  public record Contact(boolean isCapable, long lastSeq) {
+    private void write(ByteSink out) {
+      out.bool(isCapable);
+      if (lastSeq != CONNECTED) {
+        out.varint(lastSeq);
+      }
+    }
+
+    private static Contact read(ByteSource in) {
+      return new Contact(in.bool(), in.isAtEnd() ? CONNECTED : in.varint());
+    }
+  }
 
   /** Returns the nodes that were connected at any time, and whether each understands orders. */
   public SortedMap<String, Boolean> known() {
     SortedMap<String, Boolean> known = new TreeMap<>();
-    list(KNOWN).forEach(entry -> known.put(peer(entry), entry.value()[0] != 0));
+    KNOWN.all(local).forEach((peer, contact) -> known.put(peer, contact.isCapable));
     return known;
   }
 
   public boolean isKnown(String peer) {
-    return local.get(Space.ERASURE, key(KNOWN + peer)) != null;
+    return KNOWN.contains(local, peer);
   }
 
   public Optional<Contact> contact(String peer) {
-    return Optional.ofNullable(local.get(Space.ERASURE, key(KNOWN + peer)))
-        .map(PeerRecords::decodeContact);
-  }
-
-  private static Contact decodeContact(byte[] stored) {
-    var in = new ByteSource(stored);
-    return new Contact(in.octet() != 0, in.isAtEnd() ? CONNECTED : in.varint());
+    return KNOWN.get(local, peer);
   }
 
   /** Returns the contacts of all known peers. */
   public SortedMap<String, Contact> contacts() {
-    SortedMap<String, Contact> contacts = new TreeMap<>();
-    list(KNOWN).forEach(entry -> contacts.put(peer(entry), decodeContact(entry.value())));
-    return contacts;
+    return new TreeMap<>(KNOWN.all(local));
   }
 
   /** Returns whether no further peer can be remembered. */
   public boolean isFull() {
-    return local.count(Space.ERASURE, key(KNOWN)) >= KNOWN_MAX;
+    return KNOWN.count(local) >= KNOWN_MAX;
   }
 
   public void putContact(String peer, Contact contact) {
-    var out = new ByteSink().bool(contact.isCapable);
-    if (contact.lastSeq != CONNECTED) {
-      out.varint(contact.lastSeq);
-    }
-    local.put(Space.ERASURE, key(KNOWN + peer), out.toBytes());
+    KNOWN.put(local, peer, contact);
   }
 
   /** Returns the known peers that were connected when the log had an entry, or later. */
@@ -90,7 +96,7 @@ public record PeerRecords(LocalState local) {
         .known()
         .forEach(
             (peer, isCapable) -> {
-              if (!isKnown(peer) && local.get(Space.ERASURE, key(FORGOTTEN + peer)) == null) {
+              if (!isKnown(peer) && !FORGOTTEN.contains(local, peer)) {
                 putContact(peer, new Contact(isCapable, Long.MAX_VALUE));
               }
             });
@@ -100,68 +106,57 @@ public record PeerRecords(LocalState local) {
   public void limitTrustTo(PeerRecords other) {
     trusted().stream()
         .filter(peer -> !other.isTrusted(peer))
-        .forEach(peer -> local.delete(Space.ERASURE, key(TRUSTED + peer)));
+        .forEach(peer -> TRUSTED.delete(local, peer));
   }
 
   /** Removes everything about a peer, and notes the end of the log at this time. */
   void forget(String peer, long seq) {
-    List.of(KNOWN, TRUSTED, POSITION).forEach(it -> local.delete(Space.ERASURE, key(it + peer)));
-    local.put(Space.ERASURE, key(FORGOTTEN + peer), new ByteSink().varint(seq).toBytes());
+    List.of(KNOWN, TRUSTED, POSITIONS).forEach(table -> table.delete(local, peer));
+    FORGOTTEN.put(local, peer, seq);
   }
 
   /** Returns the forgotten peers, each with the end of the log when it was forgotten. */
   Map<String, Long> forgotten() {
-    Map<String, Long> forgotten = new TreeMap<>();
-    list(FORGOTTEN).forEach(it -> forgotten.put(peer(it), new ByteSource(it.value()).varint()));
-    return forgotten;
+    return FORGOTTEN.all(local);
   }
 
   /** Returns the peers whose orders the operator accepts for all documents. */
   public List<String> trusted() {
-    return list(TRUSTED).stream().map(PeerRecords::peer).toList();
+    return TRUSTED.keys(local);
   }
 
   public boolean isTrusted(String peer) {
-    return local.get(Space.ERASURE, key(TRUSTED + peer)) != null;
+    return TRUSTED.contains(local, peer);
   }
 
   /** Trusts a peer. Any peer may have passed on its orders, so all journals are read again. */
   void trust(String peer) {
-    local.put(Space.ERASURE, key(TRUSTED + peer), new byte[0]);
-    list(POSITION).forEach(entry -> local.delete(Space.ERASURE, entry.key()));
+    TRUSTED.put(local, peer, true);
+    POSITIONS.clear(local);
   }
 
   /** Returns the position in a peer's journals; empty for their start. */
   public Bytes position(String peer) {
-    byte[] stored = local.get(Space.ERASURE, key(POSITION + peer));
-    return stored == null ? Bytes.EMPTY : Bytes.wrap(stored);
+    return POSITIONS.get(local, peer).orElse(Bytes.EMPTY);
   }
 
   public void setPosition(String peer, Bytes position) {
-    local.put(Space.ERASURE, key(POSITION + peer), position.toArray());
+    POSITIONS.put(local, peer, position);
   }
 
   /** Returns whether the store was restored, and its peers were not asked for later orders yet. */
   public boolean isRestored() {
-    return local.get(Space.ERASURE, key(RESTORED)) != null;
+    return RESTORED.exists(local);
   }
 
   public void setRestored(boolean isRestored) {
     if (isRestored) {
-      local.put(Space.ERASURE, key(RESTORED), new byte[0]);
+      RESTORED.set(local, true);
       // Any peer may have been connected after the backup, and have documents that return later.
       known()
           .forEach((peer, isCapable) -> putContact(peer, new Contact(isCapable, Long.MAX_VALUE)));
     } else {
-      local.delete(Space.ERASURE, key(RESTORED));
+      RESTORED.delete(local);
     }
-  }
-
-  private List<LocalState.Entry> list(String prefix) {
-    return local.list(Space.ERASURE, key(prefix));
-  }
-
-  private static String peer(LocalState.Entry entry) {
-    return Bytes.wrap(entry.key()).toUtf8().substring(1);
   }
 }

@@ -2,10 +2,9 @@ package io.defradb.db.feed;
 
 import io.defradb.db.Catalog;
 import io.defradb.db.GroupRouting;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
+import io.defradb.db.local.RecordKind;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
@@ -53,7 +52,7 @@ public record CollectionInfo(
   static List<CollectionInfo> read(
       Transaction transaction, List<String> names, Optional<GroupRouting> routing) {
     Map<String, List<CollectionVersion>> versions = versionsByName(transaction);
-    boolean hasLost = !transaction.local().list(Space.LOST, new byte[0], 1).isEmpty();
+    boolean hasLost = RecordKind.LOST_DOCUMENT.exists(transaction.local());
     return names.stream()
         .map(
             name ->
@@ -109,8 +108,7 @@ public record CollectionInfo(
     CollectionVersion active = catalog.activeByName(name).orElse(null);
     boolean isInactive = active == null && !stored.isEmpty();
     boolean isProtected = active != null && active.policy() != null;
-    long truncations =
-        active == null ? 0 : new RetentionRecords(transaction, active).get(Figure.TRUNCATION_STEPS);
+    long truncations = active == null ? 0 : new Forgotten(transaction, active).truncationSteps();
     String removals = droppedAt(catalog, versions) + "." + (truncations + migrations);
     if (active != null && !active.collectionId().equals(stored.get(0))) {
       removals += "." + catalog.shortId(active.collectionId()); // it has taken over the name

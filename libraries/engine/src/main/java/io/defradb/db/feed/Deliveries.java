@@ -1,6 +1,6 @@
 package io.defradb.db.feed;
 
-import io.defradb.db.LocalState;
+import io.defradb.db.local.LocalState;
 import io.defradb.schema.CollectionVersion;
 import java.util.BitSet;
 

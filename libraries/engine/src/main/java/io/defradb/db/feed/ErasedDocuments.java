@@ -1,7 +1,8 @@
 package io.defradb.db.feed;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.retention.marker.Markers;
 import io.defradb.document.DocId;
 import io.defradb.document.JsonWriter;
 import io.defradb.multiformats.Bytes;
@@ -20,7 +21,7 @@ final class ErasedDocuments {
 
   private final LocalState local;
   private final CollectionVersion collection;
-  private final Deque<LocalState.Entry> page = new ArrayDeque<>();
+  private final Deque<String> page = new ArrayDeque<>();
   private String last;
 
   /** Begins after a document; {@code null} = at the first. */
@@ -40,16 +41,12 @@ final class ErasedDocuments {
     String id = collection.collectionId();
     if (page.isEmpty()) {
       page.addAll(
-          local.list(
-              Space.ERASED,
-              Bytes.utf8(id + DOC_ID_PREFIX).toArray(),
-              Bytes.utf8(id + last + '\0').toArray(),
-              PAGE));
+          Markers.ERASED.startingWith(Codec.UTF8, id + DOC_ID_PREFIX).keys(local, id + last, PAGE));
     }
     if (page.isEmpty()) {
       return null;
     }
-    last = Bytes.wrap(page.remove().key()).toUtf8().substring(id.length());
+    last = page.remove().substring(id.length());
     return new DocId(last);
   }
 

@@ -1,8 +1,9 @@
 package io.defradb.db.feed;
 
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
@@ -14,6 +15,10 @@ import java.util.Set;
  * has them. The answer outlasts a drop, which ends the records of retention.
  */
 public final class EvictionHistory {
+  /** The IDs of the dropped collections that have never evicted. */
+  private static final LocalTable<String, Boolean> PLAIN_DROPS =
+      LocalTable.of(RecordKind.PLAIN_DROP, Codec.TEXT, Codec.EMPTY);
+
   private EvictionHistory() {}
 
   /** Records the answer for collections that are about to be dropped, given by their IDs. */
@@ -24,9 +29,9 @@ public final class EvictionHistory {
         continue;
       }
       if (evicts(transaction, version)) {
-        transaction.local().delete(Space.PLAIN_DROP, key(id));
+        PLAIN_DROPS.delete(transaction.local(), id);
       } else {
-        transaction.local().put(Space.PLAIN_DROP, key(id), new byte[0]);
+        PLAIN_DROPS.put(transaction.local(), id, true);
       }
     }
   }
@@ -50,11 +55,7 @@ public final class EvictionHistory {
   /** Every eviction raises the floor, but so do truncations and cuts of the history. */
   private static boolean mayHaveEvictedBeforeDrop(Transaction transaction, String id) {
     return transaction.catalog().removedUpTo().getOrDefault(id, 0L) > 0
-        && transaction.local().get(Space.PLAIN_DROP, key(id)) == null
+        && !PLAIN_DROPS.contains(transaction.local(), id)
         && FeedFloors.read(transaction.local()).containsKey(id);
-  }
-
-  private static byte[] key(String collectionId) {
-    return new ByteSink().text(collectionId).toBytes();
   }
 }

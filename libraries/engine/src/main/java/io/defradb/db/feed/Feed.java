@@ -2,8 +2,8 @@ package io.defradb.db.feed;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.LocalState;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;

@@ -1,10 +1,11 @@
 package io.defradb.db.feed;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,8 +13,14 @@ import java.util.OptionalLong;
 
 /** Stores the registered consumers of the change feed, by their names in UTF-8. */
 final class FeedConsumerStore {
-  private static final int COUNT_MAX = 1000;
+  private static final int COUNT_MAX = RecordKind.FEED_CONSUMER.max();
   private static final int NAME_CHARS_MAX = 200;
+  private static final LocalTable<String, FeedConsumer> CONSUMERS =
+      LocalTable.keyed(
+          RecordKind.FEED_CONSUMER,
+          Codec.UTF8,
+          name ->
+              Codec.ofBytes(FeedConsumerCodec::encode, it -> FeedConsumerCodec.decode(name, it)));
 
   private FeedConsumerStore() {}
 
@@ -70,21 +77,16 @@ final class FeedConsumerStore {
   }
 
   private static void write(LocalState local, FeedConsumer consumer) {
-    local.put(Space.FEED_CONSUMER, key(consumer.name()), FeedConsumerCodec.encode(consumer));
+    CONSUMERS.put(local, consumer.name(), consumer);
   }
 
   static void remove(LocalState local, String name) {
-    local.delete(Space.FEED_CONSUMER, key(name));
+    CONSUMERS.delete(local, name);
   }
 
   /** Returns all consumers by name, including expired ones. */
   static List<FeedConsumer> list(LocalState local) {
-    var consumers = new ArrayList<FeedConsumer>();
-    for (LocalState.Entry entry : local.list(Space.FEED_CONSUMER, new byte[0])) {
-      consumers.add(
-          FeedConsumerCodec.decode(new String(entry.key(), StandardCharsets.UTF_8), entry.value()));
-    }
-    return consumers;
+    return CONSUMERS.values(local);
   }
 
   /** Returns the lowest sequence number whose image a consumer still needs. */
@@ -93,9 +95,5 @@ final class FeedConsumerStore {
         .filter(feedConsumer -> feedConsumer.expires().isAfter(now))
         .mapToLong(FeedConsumer::seq)
         .min();
-  }
-
-  private static byte[] key(String name) {
-    return name.getBytes(StandardCharsets.UTF_8);
   }
 }

@@ -1,10 +1,10 @@
 package io.defradb.db.feed;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -14,7 +14,8 @@ import java.util.TreeMap;
  * collection begins after it.
  */
 public final class FeedFloors {
-  private static final byte[] KEY = {'f'};
+  private static final LocalValue<Map<String, Long>> FLOORS =
+      LocalValue.of(RecordKind.FEED_FLOORS, Codec.TEXT.mapTo(Codec.VARINT));
 
   private FeedFloors() {}
 
@@ -22,9 +23,7 @@ public final class FeedFloors {
   public static void raise(LocalState local, Map<String, Long> removed) {
     Map<String, Long> floors = read(local);
     removed.forEach((id, seq) -> floors.merge(id, seq, Math::max));
-    var out = new ByteSink();
-    floors.forEach((id, seq) -> out.text(id).varint(seq));
-    local.put(Space.RETENTION, KEY, out.toBytes());
+    FLOORS.set(local, floors);
   }
 
   /** Returns the highest floor of the named collections, or of all if none is named. */
@@ -58,13 +57,6 @@ public final class FeedFloors {
 
   /** Returns the floors by collection ID. */
   static Map<String, Long> read(LocalState local) {
-    Map<String, Long> floors = new TreeMap<>();
-    byte[] stored = local.get(Space.RETENTION, KEY);
-    if (stored != null) {
-      for (var in = new ByteSource(stored); !in.isAtEnd(); ) {
-        floors.put(in.text(), in.varint());
-      }
-    }
-    return floors;
+    return new TreeMap<>(FLOORS.get(local).orElse(Map.of()));
   }
 }

@@ -4,9 +4,11 @@ import io.defradb.acp.Principal;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
@@ -19,9 +21,9 @@ import io.defradb.multiformats.Cid;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,9 +38,20 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class FeedMarks {
-  private static final int HISTORIES_MAX = 10_000;
+
   private static final int NAME_CHARS_MAX = 300;
-  private static final byte[] PREFIX = {'m'};
+
+  /** The DID of the reader, and the ID of the other feed. */
+  private static final Codec<Map.Entry<String, String>> READER = Codec.TEXT.and(Codec.TEXT);
+
+  /** By the reader and the scope. A history follows the epoch second of its last change. */
+  private static final LocalTable<
+          Map.Entry<Map.Entry<String, String>, String>, Map.Entry<Long, MarkHistory>>
+      HISTORIES =
+          LocalTable.of(
+              RecordKind.FEED_MARK,
+              READER.and(Codec.TEXT),
+              Codec.VARINT.and(new Codec<>(FeedMarks::write, FeedMarks::read)));
 
   private final Database database;
   private final Supplier<String> feedId;
@@ -109,14 +122,10 @@ public final class FeedMarks {
   public Map<String, MarkHistory> list(String otherFeedId, Principal principal) {
     Map<String, MarkHistory> histories = new TreeMap<>();
     try (Transaction transaction = database.begin(true)) {
-      for (LocalState.Entry entry :
-          transaction.local().list(Space.HUB, prefix(otherFeedId, principal).toBytes())) {
-        var key = new ByteSource(entry.key());
-        key.octet();
-        key.text();
-        key.text();
-        histories.put(key.text(), decode(entry.value()));
-      }
+      HISTORIES
+          .startingWith(READER, Map.entry(principal.did(), otherFeedId))
+          .all(transaction.local())
+          .forEach((key, stored) -> histories.put(key.getValue(), stored.getValue()));
     }
     return histories;
   }
@@ -145,7 +154,7 @@ public final class FeedMarks {
                   check(otherFeedId, scope, mark, newest);
                   put(
                       transaction.local(),
-                      prefix(otherFeedId, principal).text(scope).toBytes(),
+                      Map.entry(Map.entry(principal.did(), otherFeedId), scope),
                       mark);
                 });
             transaction.commit();
@@ -168,26 +177,23 @@ public final class FeedMarks {
     }
   }
 
-  private void put(LocalState local, byte[] key, MarkHistory.Mark mark) {
-    byte[] stored = local.get(Space.HUB, key);
-    if (stored == null && local.count(Space.HUB, PREFIX) >= HISTORIES_MAX) {
-      local.list(Space.HUB, PREFIX).stream()
-          .min(Comparator.comparingLong(entry -> new ByteSource(entry.value()).varint()))
-          .ifPresent(oldest -> local.delete(Space.HUB, oldest.key()));
+  private void put(
+      LocalState local, Map.Entry<Map.Entry<String, String>, String> key, MarkHistory.Mark mark) {
+    Optional<MarkHistory> stored = HISTORIES.get(local, key).map(Map.Entry::getValue);
+    if (stored.isEmpty()) {
+      HISTORIES.makeRoom(local, RecordKind.FEED_MARK.max(), Map.Entry::getKey);
     }
-    var value = new ByteSink().varint(clock.instant().getEpochSecond());
-    MarkHistory history = stored == null ? MarkHistory.EMPTY : decode(stored);
-    history.with(mark).marks().forEach(each -> value.varint(each.seq()).varint(each.otherSeq()));
-    local.put(Space.HUB, key, value.toBytes());
+    HISTORIES.put(
+        local,
+        key,
+        Map.entry(clock.instant().getEpochSecond(), stored.orElse(MarkHistory.EMPTY).with(mark)));
   }
 
-  private static ByteSink prefix(String otherFeedId, Principal principal) {
-    return new ByteSink().octet(PREFIX[0]).text(principal.did()).text(otherFeedId);
+  private static void write(MarkHistory history, ByteSink out) {
+    history.marks().forEach(each -> out.varint(each.seq()).varint(each.otherSeq()));
   }
 
-  private static MarkHistory decode(byte[] value) {
-    var in = new ByteSource(value);
-    in.varint();
+  private static MarkHistory read(ByteSource in) {
     List<MarkHistory.Mark> marks = new ArrayList<>();
     while (!in.isAtEnd()) {
       marks.add(new MarkHistory.Mark(in.varint(), in.varint()));

@@ -1,9 +1,9 @@
 package io.defradb.db.feed;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -12,34 +12,28 @@ import java.util.Map;
  * in the new feed.
  */
 public final class FeedOrigins {
-  private static final byte[] KEY = {'f'};
+  private static final LocalValue<Map<String, Long>> ORIGINS =
+      LocalValue.of(RecordKind.RESTORE_POSITION, 'f', Codec.TEXT.mapTo(Codec.VARINT));
   private static final int FEEDS_MAX = 16;
 
   private FeedOrigins() {}
 
   /** Returns, by feed ID, the sequence number up to which that feed equals this one. */
   public static Map<String, Long> read(LocalState local) {
-    Map<String, Long> origins = new LinkedHashMap<>();
-    byte[] stored = local.get(Space.RESTORE, KEY);
-    if (stored != null) {
-      for (var in = new ByteSource(stored); !in.isAtEnd(); ) {
-        origins.put(in.text(), in.varint());
-      }
-    }
-    return origins;
+    return ORIGINS.get(local).orElse(Map.of());
   }
 
   /** Records that the log is a copy of a feed that ended at {@code seq}. */
   public static void add(LocalState local, String feedId, long seq) {
-    var out = new ByteSink().text(feedId).varint(seq);
+    Map<String, Long> origins = new LinkedHashMap<>(Map.of(feedId, seq));
     read(local).entrySet().stream()
         .limit(FEEDS_MAX - 1)
-        .forEach(origin -> out.text(origin.getKey()).varint(origin.getValue()));
-    local.put(Space.RESTORE, KEY, out.toBytes());
+        .forEach(origin -> origins.put(origin.getKey(), origin.getValue()));
+    ORIGINS.set(local, origins);
   }
 
   /** Records that the log equals no other feed. */
   public static void clear(LocalState local) {
-    local.delete(Space.RESTORE, KEY);
+    ORIGINS.delete(local);
   }
 }

@@ -1,19 +1,18 @@
 package io.defradb.db.feed;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.RelationshipChange;
 import io.defradb.document.DocId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,12 +24,17 @@ import org.jspecify.annotations.Nullable;
 public final class FormerReaders {
   private static final String EVERYONE = "*";
 
+  /** By the actor and the DocID. The value has the DIDs that {@link #EVERYONE} does not cover. */
+  private static final GroupedTable<Integer, Map.Entry<String, DocId>, List<String>> READERS =
+      GroupedTable.byCollection(
+          RecordKind.FORMER_READER, Codec.TEXT.and(Codec.DOC_ID), Codec.TEXTS);
+
   private final LocalState local;
-  private final int shortId;
+  private final LocalTable<Map.Entry<String, DocId>, List<String>> readers;
 
   public FormerReaders(Transaction transaction, CollectionVersion collection) {
     this.local = transaction.local();
-    this.shortId = transaction.catalog().shortId(collection.collectionId());
+    this.readers = READERS.of(transaction.catalog().shortId(collection.collectionId()));
   }
 
   /** Records the actors from which a change takes the right to read. */
@@ -44,9 +48,7 @@ public final class FormerReaders {
           exceptions.retainAll(earlier);
         }
       }
-      var value = new ByteSink().varint(exceptions.size());
-      exceptions.forEach(value::text);
-      local.put(Space.FORMER_READER, key(actor, docId.text()), value.toBytes());
+      readers.put(local, Map.entry(actor, docId), exceptions);
     }
   }
 
@@ -76,10 +78,11 @@ public final class FormerReaders {
   }
 
   private Stream<String> docIds(String actor, String after, int max) {
-    byte[] prefix = key(actor, "");
-    return local.list(Space.FORMER_READER, prefix, key(actor, after + '\0'), max).stream()
-        .map(entry -> Arrays.copyOfRange(entry.key(), prefix.length, entry.key().length))
-        .map(docId -> Bytes.wrap(docId).toUtf8());
+    return readers
+        .startingWith(Codec.TEXT, actor)
+        .keys(local, Map.entry(actor, new DocId(after)), max)
+        .stream()
+        .map(key -> key.getValue().text());
   }
 
   private static Stream<String> actors(Principal principal) {
@@ -88,17 +91,6 @@ public final class FormerReaders {
 
   /** Returns the DIDs that an actor's record does not cover; {@code null} if it has no record. */
   private @Nullable List<String> exceptions(String actor, DocId docId) {
-    byte[] stored = local.get(Space.FORMER_READER, key(actor, docId.text()));
-    return stored == null ? null : new ByteSource(stored).list(ByteSource::text);
-  }
-
-  private byte[] key(String actor, String docId) {
-    byte[] name = new ByteSink().text(actor).toBytes();
-    byte[] id = Bytes.utf8(docId).toArray();
-    return ByteBuffer.allocate(Integer.BYTES + name.length + id.length)
-        .putInt(shortId)
-        .put(name)
-        .put(id)
-        .array();
+    return readers.get(local, Map.entry(actor, docId)).orElse(null);
   }
 }

@@ -4,8 +4,8 @@ import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
@@ -57,7 +57,7 @@ public record Publication(
 
   /** Returns whether this is an earlier record, with the same or further positions. */
   boolean continues(Publication earlier) {
-    return Arrays.equals(key(), earlier.key())
+    return key().equals(earlier.key())
         && isReleased == earlier.isReleased
         && lowestPosition() >= earlier.lowestPosition();
   }
@@ -112,9 +112,9 @@ public record Publication(
         hasEvicted);
   }
 
-  byte[] key() {
+  Bytes key() {
     var out = new ByteSink().text(collection).text(connector).text(topic).text(obstacle);
-    return (addressing.isEmpty() ? out : out.text(addressing)).toBytes();
+    return Bytes.wrap((addressing.isEmpty() ? out : out.text(addressing)).toBytes());
   }
 
   byte[] value() {
@@ -123,8 +123,8 @@ public record Publication(
     return out.varint(settledThrough).bool(isReleased).bool(hasEvicted).toBytes();
   }
 
-  static Publication decode(byte[] key, byte[] value) {
-    var name = new ByteSource(key);
+  static Publication decode(Bytes key, byte[] value) {
+    var name = new ByteSource(key.unsafeArray());
     var in = new ByteSource(value);
     return new Publication(
         name.text(),

@@ -1,28 +1,34 @@
 package io.defradb.db.feed;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.db.log.ByteSink;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import java.util.Arrays;
+import io.defradb.multiformats.Bytes;
 import java.util.List;
 import java.util.stream.IntStream;
 
 /** Stores the {@link Publication}s of source connectors. */
 public final class Publications {
-  private static final int PER_COLLECTION_MAX = 1_000;
+  private static final int PER_COLLECTION_MAX = RecordKind.PUBLICATION.max();
+  private static final LocalTable<Bytes, Publication> PUBLICATIONS =
+      LocalTable.keyed(
+          RecordKind.PUBLICATION,
+          Codec.BYTES,
+          key -> Codec.ofBytes(Publication::value, it -> Publication.decode(key, it)));
 
   private Publications() {}
 
   /** Returns the publications of a collection, given by name. */
   public static List<Publication> of(LocalState local, String collection) {
-    return list(local, new ByteSink().text(collection).toBytes());
+    return PUBLICATIONS.startingWith(Codec.TEXT, collection).values(local);
   }
 
   /** Returns the publications of all collections. */
   public static List<Publication> all(LocalState local) {
-    return list(local, new byte[0]);
+    return PUBLICATIONS.values(local);
   }
 
   /** Returns whether no erasure waits for the later publications that the earlier have settled. */
@@ -45,16 +51,12 @@ public final class Publications {
 
   /** Adds a task's report to the stored record. Throws BUSY if there are too many records. */
   static void update(LocalState local, Publication report) {
-    byte[] key = report.key();
-    byte[] stored = local.get(Space.PUBLICATION, key);
+    Publication stored = PUBLICATIONS.get(local, report.key()).orElse(null);
     if (stored == null) {
       makeRoom(local, report.collection());
     }
-    byte[] value =
-        (stored == null ? report : Publication.decode(key, stored).updatedBy(report)).value();
-    if (!Arrays.equals(value, stored)) {
-      local.put(Space.PUBLICATION, key, value);
-    }
+    PUBLICATIONS.putIfChanged(
+        local, report.key(), stored == null ? report : stored.updatedBy(report));
   }
 
   private static void makeRoom(LocalState local, String collection) {
@@ -71,7 +73,7 @@ public final class Publications {
                           "too many connectors have published the collection",
                           "Name",
                           collection));
-      local.delete(Space.PUBLICATION, unused.key());
+      PUBLICATIONS.delete(local, unused.key());
     }
   }
 
@@ -81,14 +83,8 @@ public final class Publications {
   static void release(LocalState local, String connector, long seq) {
     for (Publication publication : all(local)) {
       if (publication.connector().equals(connector) && !publication.isReleased()) {
-        local.put(Space.PUBLICATION, publication.key(), publication.released(seq).value());
+        PUBLICATIONS.put(local, publication.key(), publication.released(seq));
       }
     }
-  }
-
-  private static List<Publication> list(LocalState local, byte[] prefix) {
-    return local.list(Space.PUBLICATION, prefix).stream()
-        .map(entry -> Publication.decode(entry.key(), entry.value()))
-        .toList();
   }
 }

@@ -1,9 +1,9 @@
 package io.defradb.db.feed;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +17,14 @@ import java.util.Map;
  * @param migrations the number of those that involve a migration, which can also hide documents
  */
 public record VersionSwitches(long count, long migrations) {
+  private static final LocalTable<String, VersionSwitches> SWITCHES =
+      LocalTable.of(
+          RecordKind.VERSION_SWITCH,
+          Codec.TEXT,
+          new Codec<>(
+              (it, out) -> out.varint(it.count).varint(it.migrations),
+              in -> new VersionSwitches(in.varint(), in.isAtEnd() ? 0 : in.varint())));
+
   /**
    * Notes what a transaction has changed in a collection that existed before.
    *
@@ -45,13 +53,10 @@ public record VersionSwitches(long count, long migrations) {
     boolean mayShowHiddenValues = stored.count > 0 && !isNew;
     // After a deactivation, any version may have been the last active one.
     if (former == null || lacksFieldOf(active, former) || mayShowHiddenValues || isMigrated) {
-      local.put(
-          Space.VERSION_SWITCH,
-          key(active.collectionId()),
-          new ByteSink()
-              .varint(stored.count + 1)
-              .varint(stored.migrations + (isMigrated ? 1 : 0))
-              .toBytes());
+      SWITCHES.put(
+          local,
+          active.collectionId(),
+          new VersionSwitches(stored.count + 1, stored.migrations + (isMigrated ? 1 : 0)));
     }
   }
 
@@ -70,19 +75,10 @@ public record VersionSwitches(long count, long migrations) {
   }
 
   static VersionSwitches read(LocalState local, String collectionId) {
-    byte[] stored = local.get(Space.VERSION_SWITCH, key(collectionId));
-    if (stored == null) {
-      return new VersionSwitches(0, 0);
-    }
-    var in = new ByteSource(stored);
-    return new VersionSwitches(in.varint(), in.isAtEnd() ? 0 : in.varint());
+    return SWITCHES.get(local, collectionId).orElse(new VersionSwitches(0, 0));
   }
 
   static boolean lacksFieldOf(CollectionVersion version, CollectionVersion other) {
     return other.fields().stream().anyMatch(field -> version.indexOf(field.name()) < 0);
-  }
-
-  private static byte[] key(String collectionId) {
-    return new ByteSink().text(collectionId).toBytes();
   }
 }

@@ -1,9 +1,11 @@
 package io.defradb.db.identity;
 
 import io.defradb.db.DocumentWriter.FreeKey;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.keys.StoredFields;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.document.FieldKind;
@@ -14,7 +16,6 @@ import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.DocumentIdentity;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -34,6 +35,14 @@ import java.util.Map;
  * </pre>
  */
 public final class Generations {
+  private static final LocalTable<DocId, Long> HIGHEST =
+      LocalTable.of(
+          RecordKind.KEY_GENERATION,
+          Codec.DOC_ID,
+          Codec.ofBytes(
+              it -> BigInteger.valueOf(it).toByteArray(),
+              it -> new BigInteger(it).longValueExact()));
+
   private Generations() {}
 
   /**
@@ -42,8 +51,14 @@ public final class Generations {
    * @param base the DocID of its generation 0
    */
   static long highest(LocalState local, DocId base) {
-    byte[] value = local.get(Space.GENERATION, key(base));
-    return value == null ? 0 : new BigInteger(value).longValueExact();
+    return HIGHEST.get(local, base).orElse(0L);
+  }
+
+  /** Makes a transaction conflict with all others that call this for the same collection. */
+  public static void excludeOthers(LocalState local, CollectionVersion collection) {
+    var neverStored = new DocId(collection.collectionId());
+    HIGHEST.contains(local, neverStored);
+    HIGHEST.delete(local, neverStored);
   }
 
   /** Returns whether the collection has the field without which a deleted key cannot return. */
@@ -136,7 +151,7 @@ public final class Generations {
     key.remove(DocumentIdentity.GENERATION);
     DocId base = DocIds.derive(key, kinds, collectionId);
     if (generation.value() > highest(local, base)) {
-      local.put(Space.GENERATION, key(base), BigInteger.valueOf(generation.value()).toByteArray());
+      HIGHEST.put(local, base, generation.value());
     }
   }
 
@@ -152,11 +167,7 @@ public final class Generations {
     key.remove(DocumentIdentity.GENERATION);
     DocId base = docId(collection, key, 0);
     if (generation > 0 && generation <= highest(local, base)) {
-      local.put(Space.GENERATION, key(base), BigInteger.valueOf(generation - 1).toByteArray());
+      HIGHEST.put(local, base, generation - 1);
     }
-  }
-
-  private static byte[] key(DocId base) {
-    return base.text().getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -1,8 +1,8 @@
 package io.defradb.db.identity;
 
 import io.defradb.db.DocumentReader;
-import io.defradb.db.LocalState;
 import io.defradb.db.StoredDocument;
+import io.defradb.db.local.LocalState;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;

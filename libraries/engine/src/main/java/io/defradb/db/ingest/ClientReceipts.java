@@ -1,21 +1,23 @@
 package io.defradb.db.ingest;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.ingest.ClientResult.Applied;
 import io.defradb.db.ingest.ClientResult.Rejected;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Sha256;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * bounded without a counter that all registrations would share.
  */
 final class ClientReceipts {
-  static final int BUCKET_CLIENTS_MAX = 32;
+  static final int BUCKET_CLIENTS_MAX = RecordKind.CLIENT_RECEIPT.max() / 4_096;
 
   private static final int OWNER_FROM = 2;
   private static final int OWNER_TO = 16;
@@ -35,14 +37,22 @@ final class ClientReceipts {
   /** A batch that was applied, with the time in milliseconds since 1970. */
   record Receipt(long millis, long number, Bytes digest, List<ClientResult> results) {}
 
+  private static final LocalTable<Bytes, Receipt> RECEIPTS =
+      LocalTable.of(
+          RecordKind.CLIENT_RECEIPT,
+          Codec.BYTES,
+          new Codec<>(
+              ClientReceipts::write,
+              in ->
+                  new Receipt(
+                      in.varint(), in.varint(), in.prefixed(), in.list(ClientReceipts::result))));
+
   private final LocalState local;
-  private final byte[] bucket;
-  private final byte[] key;
+  private final Bytes key;
 
   ClientReceipts(LocalState local, Principal principal, String client) {
     this.local = local;
-    this.key = key(principal, client);
-    this.bucket = new byte[] {key[0], key[1]};
+    this.key = Bytes.wrap(key(principal, client));
   }
 
   /** Returns the key of a client. It begins with the bucket and a hash of the principal. */
@@ -55,12 +65,7 @@ final class ClientReceipts {
   }
 
   @Nullable Receipt find() {
-    byte[] stored = local.get(Space.CLIENT_RECEIPT, key);
-    if (stored == null) {
-      return null;
-    }
-    var in = new ByteSource(stored);
-    return new Receipt(in.varint(), in.varint(), in.prefixed(), in.list(ClientReceipts::result));
+    return RECEIPTS.get(local, key).orElse(null);
   }
 
   /**
@@ -68,27 +73,35 @@ final class ClientReceipts {
    * that has been idle longest, so a caller that registers many clients displaces its own.
    */
   void evictIfFull() {
-    List<LocalState.Entry> entries = local.list(Space.CLIENT_RECEIPT, bucket);
+    Set<Map.Entry<Bytes, Receipt>> entries =
+        RECEIPTS.startingWith(Codec.BYTES, key.slice(0, OWNER_FROM)).all(local).entrySet();
     if (entries.size() < BUCKET_CLIENTS_MAX) {
       return;
     }
     Map<Bytes, Integer> counts = new HashMap<>(Map.of(owner(key), 1));
-    entries.forEach(entry -> counts.merge(owner(entry.key()), 1, Integer::sum));
+    entries.forEach(entry -> counts.merge(owner(entry.getKey()), 1, Integer::sum));
     int most = Collections.max(counts.values());
     entries.stream()
-        .filter(entry -> counts.getOrDefault(owner(entry.key()), 0) == most)
-        .min(Comparator.comparingLong(entry -> new ByteSource(entry.value()).varint()))
-        .ifPresent(oldest -> local.delete(Space.CLIENT_RECEIPT, oldest.key()));
+        .filter(entry -> counts.getOrDefault(owner(entry.getKey()), 0) == most)
+        .min(Comparator.comparingLong(entry -> entry.getValue().millis))
+        .ifPresent(oldest -> RECEIPTS.delete(local, oldest.getKey()));
   }
 
-  private static Bytes owner(byte[] key) {
-    return Bytes.wrap(Arrays.copyOfRange(key, OWNER_FROM, OWNER_TO));
+  private static Bytes owner(Bytes key) {
+    return key.slice(OWNER_FROM, OWNER_TO);
   }
 
   void put(ClientBatch batch, List<ClientResult> results, Instant time) {
-    var out = new ByteSink().varint(time.toEpochMilli()).varint(batch.number());
-    out.prefixed(batch.digest()).varint(results.size());
-    for (ClientResult result : results) {
+    RECEIPTS.put(
+        local, key, new Receipt(time.toEpochMilli(), batch.number(), batch.digest(), results));
+  }
+
+  private static void write(Receipt receipt, ByteSink out) {
+    out.varint(receipt.millis)
+        .varint(receipt.number)
+        .prefixed(receipt.digest)
+        .varint(receipt.results.size());
+    for (ClientResult result : receipt.results) {
       if (result instanceof Applied applied) {
         out.bool(true).text(applied.docId()).varint(applied.conflicts().size());
         applied.conflicts().forEach(out::text);
@@ -96,7 +109,6 @@ final class ClientReceipts {
         out.bool(false).text(((Rejected) result).code());
       }
     }
-    local.put(Space.CLIENT_RECEIPT, key, out.toBytes());
   }
 
   private static ClientResult result(ByteSource in) {

@@ -2,10 +2,10 @@ package io.defradb.db.ingest;
 
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.DocumentReader;
-import io.defradb.db.LocalState;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.identity.KeyFinder.Found;
+import io.defradb.db.local.LocalState;
 import io.defradb.document.DocId;
 import io.defradb.document.Value;
 import io.defradb.schema.CollectionVersion;

@@ -1,6 +1,6 @@
 package io.defradb.db.ingest;
 
-import io.defradb.db.LocalState;
+import io.defradb.db.local.LocalState;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.time.Instant;

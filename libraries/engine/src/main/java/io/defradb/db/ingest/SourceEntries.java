@@ -1,12 +1,14 @@
 package io.defradb.db.ingest;
 
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Stores what ingest has learned about the sources of each collection. The entries are written with
@@ -15,15 +17,21 @@ import java.util.Map;
  */
 final class SourceEntries {
   static final String SEPARATOR = "\0";
+  static final Codec<List<String>> NAMES =
+      Codec.UTF8.map(it -> List.of(it.split(SEPARATOR, -1)), it -> String.join(SEPARATOR, it));
 
   private final Transaction transaction;
   private final Map<Entry, String> values = new HashMap<>();
 
   /** The key of a stored entry. */
   record Entry(int collection, char type, List<String> names) {
-    byte[] bytes() {
-      byte[] rest = (type + String.join(SEPARATOR, names)).getBytes(StandardCharsets.UTF_8);
-      return ByteBuffer.allocate(Integer.BYTES + rest.length).putInt(collection).put(rest).array();
+    LocalTable<List<String>, String> table() {
+      RecordKind kind =
+          Stream.of(RecordKind.SINK_KEY, RecordKind.SINK_VERSION)
+              .filter(it -> it.letters().indexOf(type) >= 0)
+              .findAny()
+              .orElse(RecordKind.SINK_TABLE);
+      return GroupedTable.byCollection(kind, type, NAMES, Codec.UTF8).of(collection);
     }
   }
 
@@ -39,33 +47,17 @@ final class SourceEntries {
   /** Returns the value of an entry, or an empty string if there is none. */
   String read(Entry entry) {
     return values.computeIfAbsent(
-        entry,
-        key -> {
-          byte[] value = transaction.local().get(Space.INGEST_SOURCE, key.bytes());
-          return value == null ? "" : new String(value, StandardCharsets.UTF_8);
-        });
+        entry, key -> key.table().get(transaction.local(), key.names).orElse(""));
   }
 
   /** Returns the names of the first entries of a type. */
   List<List<String>> names(IngestCollection collection, char type, int max) {
-    byte[] prefix = entry(collection, type, List.of()).bytes();
-    return transaction.local().list(Space.INGEST_SOURCE, prefix, max).stream()
-        .map(
-            entry ->
-                new String(
-                    entry.key(),
-                    prefix.length,
-                    entry.key().length - prefix.length,
-                    StandardCharsets.UTF_8))
-        .map(names -> List.of(names.split(SEPARATOR, -1)))
-        .toList();
+    return entry(collection, type, List.of()).table().keys(transaction.local(), null, max);
   }
 
   void write(Entry entry, String value) {
     values.put(entry, value);
-    transaction
-        .local()
-        .put(Space.INGEST_SOURCE, entry.bytes(), value.getBytes(StandardCharsets.UTF_8));
+    entry.table().put(transaction.local(), entry.names, value);
   }
 
   /** Removes an entry, and returns whether it existed. */
@@ -74,7 +66,7 @@ final class SourceEntries {
       return false;
     }
     values.put(entry, "");
-    transaction.local().delete(Space.INGEST_SOURCE, entry.bytes());
+    entry.table().delete(transaction.local(), entry.names);
     return true;
   }
 }

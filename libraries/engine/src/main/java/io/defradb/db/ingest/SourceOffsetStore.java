@@ -1,17 +1,19 @@
 package io.defradb.db.ingest;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
+import io.defradb.db.log.ByteSource;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -31,95 +33,105 @@ public final class SourceOffsetStore {
   private static final int VERSION = 2;
   private static final int VERSION_WITHOUT_DIGEST = 1;
 
+  private static final Codec<Key> KEY =
+      Codec.ofBytes(SourceOffsetStore::encode, SourceOffsetStore::decode);
+  private static final LocalTable<Key, StoredPosition> POSITIONS =
+      LocalTable.keyed(
+          RecordKind.SINK_POSITION,
+          KEY,
+          key -> Codec.ofBytes(SourceOffsetStore::encode, it -> decode(key, it)));
+  private static final LocalTable<Key, Long> TAKEOVERS =
+      LocalTable.of(RecordKind.SINK_TAKEOVER, KEY, Codec.U64);
+
+  private record Key(String sink, String topic, int partition) {
+    Key(SourcePartition of) {
+      this(of.sink(), of.topic(), of.partition());
+    }
+  }
+
   private SourceOffsetStore() {}
 
   static Optional<StoredPosition> find(LocalState local, SourcePartition partition) {
-    byte[] key = key(partition);
-    byte[] value = local.get(Space.INGEST_POSITION, key);
-    return value == null ? Optional.empty() : Optional.of(decode(key, value));
+    return POSITIONS.get(local, new Key(partition));
   }
 
   /** Returns the positions of a sink; {@code null}: of all sinks. */
   public static List<StoredPosition> list(LocalState local, @Nullable String sink) {
     byte[] prefix = sink == null ? new byte[0] : write(out -> out.writeUTF(sink));
-    var positions = new ArrayList<StoredPosition>();
-    for (LocalState.Entry entry : local.list(Space.INGEST_POSITION, prefix)) {
-      positions.add(decode(entry.key(), entry.value()));
-    }
-    return positions;
+    return POSITIONS.startingWith(Codec.BYTES, Bytes.wrap(prefix)).values(local);
   }
 
   static void put(LocalState local, StoredPosition position) {
+    POSITIONS.put(local, new Key(position.partition()), position);
+  }
+
+  private static byte[] encode(StoredPosition position) {
     SourcePartition partition = position.partition();
-    local.put(
-        Space.INGEST_POSITION,
-        key(partition),
-        write(
-            out -> {
-              out.writeByte(VERSION);
-              out.writeUTF(partition.clusterId());
-              out.writeUTF(partition.topicId());
-              out.writeLong(position.offset());
-              Instant time = position.time();
-              out.writeLong(time.getEpochSecond());
-              out.writeInt(time.getNano());
-              out.writeUTF(position.digest());
-            }));
+    return write(
+        out -> {
+          out.writeByte(VERSION);
+          out.writeUTF(partition.clusterId());
+          out.writeUTF(partition.topicId());
+          out.writeLong(position.offset());
+          Instant time = position.time();
+          out.writeLong(time.getEpochSecond());
+          out.writeInt(time.getNano());
+          out.writeUTF(position.digest());
+        });
   }
 
   static void remove(LocalState local, SourcePartition partition) {
-    local.delete(Space.INGEST_POSITION, key(partition));
+    POSITIONS.delete(local, new Key(partition));
     removeTakeover(local, partition);
   }
 
   /** Returns the offset after which a takeover began, see {@link PositionMove}. */
   static OptionalLong takeover(LocalState local, SourcePartition partition) {
-    byte[] value = local.get(Space.HUB, takeoverKey(partition));
-    return value == null ? OptionalLong.empty() : OptionalLong.of(ByteBuffer.wrap(value).getLong());
+    return TAKEOVERS.get(local, new Key(partition)).stream().mapToLong(Long::longValue).findAny();
   }
 
   static void putTakeover(LocalState local, SourcePartition partition, long offset) {
-    local.put(Space.HUB, takeoverKey(partition), write(out -> out.writeLong(offset)));
+    TAKEOVERS.put(local, new Key(partition), offset);
   }
 
   static void removeTakeover(LocalState local, SourcePartition partition) {
-    local.delete(Space.HUB, takeoverKey(partition));
+    TAKEOVERS.delete(local, new Key(partition));
   }
 
-  private static byte[] takeoverKey(SourcePartition partition) {
+  private static byte[] encode(Key key) {
     return write(
         out -> {
-          out.writeByte('t');
-          out.write(key(partition));
+          out.writeUTF(key.sink);
+          out.writeUTF(key.topic);
+          out.writeInt(key.partition);
         });
   }
 
-  private static byte[] key(SourcePartition partition) {
-    return write(
-        out -> {
-          out.writeUTF(partition.sink());
-          out.writeUTF(partition.topic());
-          out.writeInt(partition.partition());
-        });
+  private static Key decode(byte[] key) {
+    try (var in = new DataInputStream(new ByteArrayInputStream(key))) {
+      return new Key(in.readUTF(), in.readUTF(), in.readInt());
+    } catch (IOException e) {
+      throw ByteSource.corrupt(e);
+    }
   }
 
-  private static StoredPosition decode(byte[] key, byte[] value) {
-    try (var keyIn = new DataInputStream(new ByteArrayInputStream(key));
-        var in = new DataInputStream(new ByteArrayInputStream(value))) {
+  private static StoredPosition decode(Key key, byte[] value) {
+    try (var in = new DataInputStream(new ByteArrayInputStream(value))) {
       int version = in.readByte();
       if (version != VERSION && version != VERSION_WITHOUT_DIGEST) {
         throw new DefraException(ErrorCode.CORRUPT, "stored position has an unknown version");
       }
-      String sink = keyIn.readUTF();
-      String topic = keyIn.readUTF();
-      int partition = keyIn.readInt();
+
       String clusterId = in.readUTF();
       String topicId = in.readUTF();
       long offset = in.readLong();
       Instant time = Instant.ofEpochSecond(in.readLong(), in.readInt());
       String digest = version == VERSION ? in.readUTF() : "";
       return new StoredPosition(
-          new SourcePartition(sink, clusterId, topic, topicId, partition), offset, digest, time);
+          new SourcePartition(key.sink, clusterId, key.topic, topicId, key.partition),
+          offset,
+          digest,
+          time);
     } catch (IOException e) {
       throw new DefraException(ErrorCode.CORRUPT, "stored position is truncated", e);
     }

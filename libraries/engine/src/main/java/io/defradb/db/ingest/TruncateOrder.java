@@ -2,9 +2,9 @@ package io.defradb.db.ingest;
 
 import static io.defradb.db.ingest.SourceEntries.SEPARATOR;
 
-import io.defradb.db.LocalState;
 import io.defradb.db.ingest.IngestOperation.Kind;
 import io.defradb.db.ingest.SourceEntries.Entry;
+import io.defradb.db.local.LocalState;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.defradb.db.ingest;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.ingest.SourceEntries.Entry;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
 import io.defradb.document.DocId;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
@@ -21,14 +21,16 @@ public record VersionEntries(LocalState local, int collection) {
 
   /** Deletes the versions of a document's fields. */
   public void forgetFields(DocId docId) {
-    take(key(FIELDS, docId.text()));
+    table(FIELDS).remove(local, List.of(docId.text()));
   }
 
   /** Deletes the record of the last delete of an erased document's key. */
   public void forgetDelete(DocId docId) {
-    String keyId = take(key(DELETED_KEY, docId.text()));
+    List<String> own = List.of(docId.text());
+    String keyId = table(DELETED_KEY).get(local, own).orElse(docId.text());
+    table(DELETED_KEY).remove(local, own);
     for (char type : List.of(DELETE, OUTDATED_DELETE)) {
-      delete(key(type, keyId.isEmpty() ? docId.text() : keyId, ""), Integer.MAX_VALUE);
+      table(type).startingWith(Codec.NAMES, List.of(keyId)).clear(local);
     }
   }
 
@@ -36,28 +38,12 @@ public record VersionEntries(LocalState local, int collection) {
   public boolean forgetDeletes(int max) {
     int left = max;
     for (char type : List.of(DELETE, OUTDATED_DELETE, DELETED_KEY)) {
-      left -= left == 0 ? 0 : delete(key(type), left);
+      left -= left == 0 ? 0 : table(type).deleteFirst(local, left);
     }
     return left == 0;
   }
 
-  /** Deletes an entry, and returns its value; an empty string if there was none. */
-  private String take(byte[] key) {
-    byte[] value = local.get(Space.INGEST_SOURCE, key);
-    if (value == null) {
-      return "";
-    }
-    local.delete(Space.INGEST_SOURCE, key);
-    return new String(value, StandardCharsets.UTF_8);
-  }
-
-  private int delete(byte[] prefix, int max) {
-    List<LocalState.Entry> found = local.list(Space.INGEST_SOURCE, prefix, max);
-    found.forEach(entry -> local.delete(Space.INGEST_SOURCE, entry.key()));
-    return found.size();
-  }
-
-  private byte[] key(char type, String... names) {
-    return new Entry(collection, type, List.of(names)).bytes();
+  private LocalTable<List<String>, String> table(char type) {
+    return new Entry(collection, type, List.of()).table();
   }
 }

@@ -3,10 +3,10 @@ package io.defradb.db.json;
 import io.defradb.acp.Principal;
 import io.defradb.crdt.Counter;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.identity.DeclaredKey;
+import io.defradb.db.identity.Generations;
 import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.document.DocId;
@@ -20,7 +20,6 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.schema.CollectionField;
 import io.defradb.schema.CollectionVersion;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -60,9 +59,7 @@ public record JsonDocuments(
    */
   public void excludeOthers() {
     principal.rights().requireWrite(collection.name());
-    byte[] neverStored = collection.collectionId().getBytes(StandardCharsets.US_ASCII);
-    transaction.local().get(Space.GENERATION, neverStored);
-    transaction.local().delete(Space.GENERATION, neverStored);
+    Generations.excludeOthers(transaction.local(), collection);
   }
 
   /** Upserts converted values. The encryption applies only if the document is new. */

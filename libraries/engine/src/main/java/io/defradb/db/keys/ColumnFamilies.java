@@ -32,7 +32,7 @@ public final class ColumnFamilies {
   public static final ColumnFamily INDEX =
       new ColumnFamily("index", 6, ColumnFamily.Access.SCAN).unencrypted();
 
-  /** Node-local data, see {@link io.defradb.db.LocalState}. */
+  /** Node-local data, see {@link io.defradb.db.local.LocalState}. */
   public static final ColumnFamily LOCAL = new ColumnFamily("local", 7, ColumnFamily.Access.SCAN);
 
   /** Blocks that wait for other blocks or a key, by {@link io.defradb.storage.DigestMask#key}. */

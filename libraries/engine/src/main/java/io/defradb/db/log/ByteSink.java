@@ -72,7 +72,7 @@ public final class ByteSink {
     return raw(cid.toBytes());
   }
 
-  ByteSink raw(byte[] value) {
+  public ByteSink raw(byte[] value) {
     return raw(value, 0, value.length);
   }
 

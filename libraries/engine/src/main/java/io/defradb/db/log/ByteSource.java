@@ -51,7 +51,12 @@ public final class ByteSource {
     return bytes;
   }
 
-  byte[] raw(int count) {
+  /** Reads all remaining bytes. */
+  public byte[] rest() {
+    return raw(left());
+  }
+
+  public byte[] raw(int count) {
     require(count);
     at += count;
     return Arrays.copyOfRange(bytes, at - count, at);

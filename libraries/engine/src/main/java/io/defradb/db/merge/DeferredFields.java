@@ -2,22 +2,27 @@ package io.defradb.db.merge;
 
 import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.apply.HeadList;
 import io.defradb.db.apply.HeadSet;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.Head;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.multiformats.Sha256;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +38,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeferredFields {
   private static final int PAGE = 1_000;
+  private static final int FIELD_BYTES = 32;
+  private static final DocId LAST_DOCUMENT = DocumentKey.docId(new UUID(-1, -1));
+  private static final GroupedTable<Integer, Key, List<Head>> CHAINS =
+      GroupedTable.byCollection(
+          RecordKind.LATE_FIELD,
+          new Codec<>(
+              (it, out) -> out.raw(it.field.unsafeArray()).raw(uuid(it.docId)),
+              in -> new Key(Bytes.wrap(in.raw(FIELD_BYTES)), DocumentKey.docId(in.rest()))),
+          Codec.ofBytes(HeadList::encode, HeadList::decode));
+
+  /** The hash of a field's name, and a document. */
+  private record Key(Bytes field, DocId docId) {
+    Key(String field, DocId docId) {
+      this(hash(field), docId);
+    }
+
+    Key lastOfField() {
+      return new Key(field, LAST_DOCUMENT);
+    }
+  }
 
   private final LocalState local;
 
@@ -52,11 +77,10 @@ public final class DeferredFields {
   void note(int collection, String field, DocId docId, Cid cid, Block block) {
     complete.remove(collection);
     hasNoted = true;
-    byte[] key = key(collection, field, docId);
+    var key = new Key(field, docId);
     HeadSet heads =
-        new HeadSet(HeadList.decode(local.get(Space.LATE_FIELD, key)))
-            .advance(cid, block.delta().priority(), block.heads());
-    local.put(Space.LATE_FIELD, key, HeadList.encode(heads.heads()));
+        new HeadSet(heads(collection, key)).advance(cid, block.delta().priority(), block.heads());
+    CHAINS.of(collection).put(local, key, heads.heads());
   }
 
   /**
@@ -66,14 +90,18 @@ public final class DeferredFields {
   void noteTypeMismatch(int collection, String field, DocId docId, Cid cid, Block block) {
     complete.remove(collection);
     hasNoted = true;
-    byte[] key = key(collection, field, docId);
-    List<Head> heads = HeadList.decode(local.get(Space.LATE_FIELD, key));
+    var key = new Key(field, docId);
+    List<Head> heads = new ArrayList<>(heads(collection, key));
     if (heads.isEmpty() || block.delta() instanceof Delta.Lww) {
       long height = block.delta().priority();
       heads.removeIf(head -> head.height() < height);
       heads.add(new Head(cid, height));
-      local.put(Space.LATE_FIELD, key, HeadList.encode(heads));
+      CHAINS.of(collection).put(local, key, heads);
     }
+  }
+
+  private List<Head> heads(int collection, Key key) {
+    return CHAINS.of(collection).get(local, key).orElse(List.of());
   }
 
   /** Returns whether this instance has added a block. */
@@ -82,7 +110,7 @@ public final class DeferredFields {
   }
 
   boolean isEmpty() {
-    return local.list(Space.LATE_FIELD, new byte[0], 1).isEmpty();
+    return !RecordKind.LATE_FIELD.exists(local);
   }
 
   /**
@@ -90,17 +118,17 @@ public final class DeferredFields {
    * from the beginning if it is {@code null}.
    */
   List<Chain> next(int collection, String field, @Nullable DocId after, int max) {
-    byte[] prefix = prefix(collection, field);
-    byte[] from = after == null ? prefix : successor(key(collection, field, after));
-    return local.list(Space.LATE_FIELD, prefix, from, max).stream()
-        .map(DeferredFields::chain)
-        .toList();
+    return chains(
+        CHAINS
+            .of(collection)
+            .startingWith(Codec.BYTES, hash(field))
+            .page(local, after == null ? null : new Key(field, after), max));
   }
 
   /** Returns the chains of one document, with two look-ups for each field that has any chains. */
   List<Chain> of(int collection, DocId docId) {
-    List<LocalState.Entry> entries = entries(collection, docId);
-    return entries.isEmpty() ? List.of() : entries.stream().map(DeferredFields::chain).toList();
+    Map<Key, List<Head>> entries = entries(collection, docId);
+    return entries.isEmpty() ? List.of() : chains(entries);
   }
 
   /** Returns whether a document has changes that the schema cannot hold. */
@@ -108,80 +136,60 @@ public final class DeferredFields {
     return !entries(collection, docId).isEmpty();
   }
 
-  private List<LocalState.Entry> entries(int collection, DocId docId) {
+  private Map<Key, List<Head>> entries(int collection, DocId docId) {
     if (complete.contains(collection)) {
-      return List.of();
+      return Map.of();
     }
-    List<LocalState.Entry> chains = new ArrayList<>();
-    byte[] prefix = DocumentKey.prefix(collection);
-    List<LocalState.Entry> first = local.list(Space.LATE_FIELD, prefix, 1);
+    Map<Key, List<Head>> chains = new LinkedHashMap<>();
+    LocalTable<Key, List<Head>> table = CHAINS.of(collection);
+    List<Key> first = table.keys(local, null, 1);
     if (first.isEmpty()) {
       complete.add(collection);
     }
     while (!first.isEmpty()) {
-      byte[] key = first.get(0).key().clone();
-      int fieldEnd = key.length - DocumentKey.UUID_BYTES;
-      System.arraycopy(uuid(docId), 0, key, fieldEnd, DocumentKey.UUID_BYTES);
-      byte[] heads = local.get(Space.LATE_FIELD, key);
-      if (heads != null) {
-        chains.add(new LocalState.Entry(key.clone(), heads));
-      }
-      first = local.list(Space.LATE_FIELD, prefix, successor(lastKeyOfField(key)), 1);
+      var key = new Key(first.get(0).field, docId);
+      table.get(local, key).ifPresent(heads -> chains.put(key, heads));
+      first = table.keys(local, key.lastOfField(), 1);
     }
     return chains;
   }
 
   /** Passes a collection's chains to {@code visitor} until it returns false, without one field. */
   void scan(int collection, @Nullable String skippedField, Predicate<Chain> visitor) {
-    byte[] prefix = DocumentKey.prefix(collection);
-    byte[] skipped = skippedField == null ? null : prefix(collection, skippedField);
-    List<LocalState.Entry> page = local.list(Space.LATE_FIELD, prefix, PAGE);
-    while (!page.isEmpty()) {
-      byte[] last = prefix;
-      for (LocalState.Entry entry : page) {
-        last = entry.key();
-        if (skipped != null && Arrays.mismatch(last, skipped) == skipped.length) {
-          last = lastKeyOfField(last);
+    LocalTable<Key, List<Head>> table = CHAINS.of(collection);
+    Bytes skipped = skippedField == null ? null : hash(skippedField);
+    Key last = null;
+    for (var page = table.page(local, null, PAGE);
+        !page.isEmpty();
+        page = table.page(local, last, PAGE)) {
+      for (Map.Entry<Key, List<Head>> entry : page.entrySet()) {
+        last = entry.getKey();
+        if (last.field.equals(skipped)) {
+          last = last.lastOfField();
           break;
         }
         if (!visitor.test(chain(entry))) {
           return;
         }
       }
-      page = local.list(Space.LATE_FIELD, prefix, successor(last), PAGE);
     }
   }
 
-  private static byte[] lastKeyOfField(byte[] key) {
-    byte[] last = key.clone();
-    Arrays.fill(last, key.length - DocumentKey.UUID_BYTES, key.length, (byte) 0xff);
-    return last;
+  private static List<Chain> chains(Map<Key, List<Head>> entries) {
+    return entries.entrySet().stream().map(DeferredFields::chain).toList();
   }
 
-  private static Chain chain(LocalState.Entry entry) {
-    return new Chain(
-        DocumentKey.docId(entry.key()), new HeadSet(HeadList.decode(entry.value())).cids());
-  }
-
-  private static byte[] successor(byte[] key) {
-    return Arrays.copyOf(key, key.length + 1);
+  private static Chain chain(Map.Entry<Key, List<Head>> entry) {
+    return new Chain(entry.getKey().docId, new HeadSet(entry.getValue()).cids());
   }
 
   /** Deletes the chains of a document that is removed. */
   public void forget(int collection, DocId docId) {
-    entries(collection, docId).forEach(entry -> local.delete(Space.LATE_FIELD, entry.key()));
+    entries(collection, docId).keySet().forEach(key -> CHAINS.of(collection).delete(local, key));
   }
 
   void forget(int collection, String field, DocId docId) {
-    local.delete(Space.LATE_FIELD, key(collection, field, docId));
-  }
-
-  private static byte[] key(int collection, String field, DocId docId) {
-    byte[] prefix = prefix(collection, field);
-    return ByteBuffer.allocate(prefix.length + DocumentKey.UUID_BYTES)
-        .put(prefix)
-        .put(uuid(docId))
-        .array();
+    CHAINS.of(collection).delete(local, new Key(field, docId));
   }
 
   private static byte[] uuid(DocId docId) {
@@ -192,8 +200,7 @@ public final class DeferredFields {
     return uuid;
   }
 
-  private static byte[] prefix(int collection, String field) {
-    byte[] name = Sha256.hash(field.getBytes(StandardCharsets.UTF_8));
-    return ByteBuffer.allocate(Integer.BYTES + name.length).putInt(collection).put(name).array();
+  private static Bytes hash(String field) {
+    return Bytes.wrap(Sha256.hash(field.getBytes(StandardCharsets.UTF_8)));
   }
 }

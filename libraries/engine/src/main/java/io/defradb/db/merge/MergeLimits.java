@@ -1,5 +1,7 @@
 package io.defradb.db.merge;
 
+import io.defradb.db.local.RecordKind;
+
 /**
  * Limits the commits from peers that are not applied yet.
  *
@@ -8,5 +10,6 @@ package io.defradb.db.merge;
  * @param waitingBytes the size of the blocks of these commits
  */
 public record MergeLimits(int queued, long waitingCommits, long waitingBytes) {
-  public static final MergeLimits DEFAULT = new MergeLimits(10_000, 200_000, 2L << 30);
+  public static final MergeLimits DEFAULT =
+      new MergeLimits(10_000, RecordKind.WAIT_FOR_KEYS.max(), 2L << 30);
 }

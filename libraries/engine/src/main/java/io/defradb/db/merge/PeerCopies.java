@@ -1,9 +1,12 @@
 package io.defradb.db.merge;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
-import io.defradb.multiformats.Bytes;
+import java.util.List;
 
 /**
  * Records the protected documents of which a peer has a copy because it may read them. The peer
@@ -14,19 +17,22 @@ import io.defradb.multiformats.Bytes;
  * </pre>
  */
 public record PeerCopies(LocalState local, String peerId, String collectionId) {
+  private static final GroupedTable<List<String>, DocId, Boolean> COPIES =
+      GroupedTable.of(RecordKind.DOCUMENT_COPY, Codec.NAMES, Codec.DOC_ID, Codec.EMPTY);
+
   public void add(DocId docId) {
-    local.put(Space.RIGHTS, key(docId.text()), new byte[0]);
+    copies().put(local, docId, true);
   }
 
   public boolean contains(DocId docId) {
-    return local.get(Space.RIGHTS, key(docId.text())) != null;
+    return copies().contains(local, docId);
   }
 
   public boolean isEmpty() {
-    return local.list(Space.RIGHTS, key(""), 1).isEmpty();
+    return copies().isEmpty(local);
   }
 
-  private byte[] key(String docId) {
-    return Bytes.utf8("r" + peerId + '\0' + collectionId + '\0' + docId).toArray();
+  private LocalTable<DocId, Boolean> copies() {
+    return COPIES.of(List.of(peerId, collectionId));
   }
 }

@@ -1,7 +1,9 @@
 package io.defradb.db.merge;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
@@ -9,9 +11,9 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.storage.DigestMask;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +33,31 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class PendingCommitStore {
-  private static final int VERSION = 1;
+
+  /**
+   * By the DocID and the masked CID. Only a commit that waits for keys has the DocID in its key.
+   */
+  private static final LocalTable<Map.Entry<String, Cid>, PendingCommit> FOR_KEYS =
+      LocalTable.of(
+          RecordKind.WAIT_FOR_KEYS, Codec.TEXT.and(Codec.CID), codec(PendingCommit.Reason.KEYS));
+
+  private static final LocalTable<Map.Entry<String, Cid>, PendingCommit> FOR_BLOCKS =
+      LocalTable.of(
+          RecordKind.WAIT_FOR_BLOCKS,
+          Codec.CID.map(cid -> Map.entry("", cid), Map.Entry::getValue),
+          codec(PendingCommit.Reason.BLOCKS));
 
   private PendingCommitStore() {}
 
   /** Stores a pending commit. Skips the write if nothing changed, as after most retries. */
   static void put(LocalState local, PendingCommit pendingCommit) {
-    var out = new ByteSink().octet(VERSION).prefixed(Bytes.wrap(pendingCommit.cid().toBytes()));
+    table(pendingCommit.reason())
+        .putIfChanged(
+            local, key(local.mask(), pendingCommit.docId(), pendingCommit.cid()), pendingCommit);
+  }
+
+  private static void write(PendingCommit pendingCommit, ByteSink out) {
+    out.prefixed(Bytes.wrap(pendingCommit.cid().toBytes()));
     out.varint(pendingCommit.since().getEpochSecond()).text(pendingCommit.collectionId());
     out.text(text(pendingCommit.docId())).text(pendingCommit.peerId());
     List<Cid> named =
@@ -45,13 +65,6 @@ public final class PendingCommitStore {
     out.varint(named.size());
     named.forEach(out::cid);
     out.octet(pendingCommit.isTrusted() ? 1 : 0).varint(pendingCommit.bytes());
-    byte[] key =
-        key(local.mask(), pendingCommit.reason(), pendingCommit.docId(), pendingCommit.cid());
-    byte[] value = out.toBytes();
-    byte[] before = local.get(Space.MERGE_WANT, key);
-    if (before == null || !Arrays.equals(before, value)) {
-      local.put(Space.MERGE_WANT, key, value);
-    }
   }
 
   /**
@@ -61,16 +74,12 @@ public final class PendingCommitStore {
    */
   public static void remove(
       LocalState local, PendingCommit.Reason reason, @Nullable DocId docId, Cid cid) {
-    byte[] key = key(local.mask(), reason, docId, cid);
-    if (local.get(Space.MERGE_WANT, key) != null) {
-      local.delete(Space.MERGE_WANT, key);
-    }
+    table(reason).remove(local, key(local.mask(), docId, cid));
   }
 
   static Optional<PendingCommit> find(
       LocalState local, PendingCommit.Reason reason, @Nullable DocId docId, Cid cid) {
-    byte[] value = local.get(Space.MERGE_WANT, key(local.mask(), reason, docId, cid));
-    return value == null ? Optional.empty() : Optional.of(decode(reason, value));
+    return table(reason).get(local, key(local.mask(), docId, cid));
   }
 
   /**
@@ -79,13 +88,10 @@ public final class PendingCommitStore {
    */
   public static List<PendingCommit> list(
       LocalState local, PendingCommit.Reason reason, @Nullable PendingCommit last, int max) {
-    byte[] prefix = prefix(reason).toBytes();
-    byte[] from = prefix;
-    if (last != null) {
-      byte[] key = key(local.mask(), reason, last.docId(), last.cid());
-      from = Arrays.copyOf(key, key.length + 1); // the next possible key
-    }
-    return decode(reason, local.list(Space.MERGE_WANT, prefix, from, max));
+    return List.copyOf(
+        table(reason)
+            .page(local, last == null ? null : key(local.mask(), last.docId(), last.cid()), max)
+            .values());
   }
 
   /**
@@ -93,44 +99,42 @@ public final class PendingCommitStore {
    * collections' own chains.
    */
   public static List<PendingCommit> ofKeys(LocalState local, @Nullable DocId docId, int max) {
-    byte[] prefix = prefix(PendingCommit.Reason.KEYS).text(text(docId)).toBytes();
-    return decode(PendingCommit.Reason.KEYS, local.list(Space.MERGE_WANT, prefix, max));
+    return List.copyOf(
+        FOR_KEYS.startingWith(Codec.TEXT, text(docId)).page(local, null, max).values());
   }
 
-  /** Returns the key of a stored value whose former key began with {@code kind}. */
-  public static byte[] keyOf(byte kind, byte[] value, DigestMask mask) {
-    var reason = kind == 'k' ? PendingCommit.Reason.KEYS : PendingCommit.Reason.BLOCKS;
-    PendingCommit commit = decode(reason, value);
-    return key(mask, reason, commit.docId(), commit.cid());
+  static int count(LocalState local) {
+    return FOR_BLOCKS.count(local) + FOR_KEYS.count(local);
   }
 
-  private static byte[] key(
-      DigestMask mask, PendingCommit.Reason reason, @Nullable DocId docId, Cid cid) {
-    ByteSink key = prefix(reason);
-    if (reason == PendingCommit.Reason.KEYS) {
-      key.text(text(docId));
-    }
-    return key.cid(mask.hide(cid)).toBytes();
+  /** Returns the key that a stored record has in a store with another mask. */
+  public static byte[] storedKey(byte[] formerKey, byte[] value, DigestMask mask) {
+    var reason =
+        RecordKind.WAIT_FOR_KEYS.has(formerKey)
+            ? PendingCommit.Reason.KEYS
+            : PendingCommit.Reason.BLOCKS;
+    PendingCommit commit = codec(reason).decode(value);
+    return table(reason).storedKey(key(mask, commit.docId(), commit.cid()));
   }
 
-  private static ByteSink prefix(PendingCommit.Reason reason) {
-    return new ByteSink().octet(reason == PendingCommit.Reason.KEYS ? 'k' : 'b');
+  private static Map.Entry<String, Cid> key(DigestMask mask, @Nullable DocId docId, Cid cid) {
+    return Map.entry(text(docId), mask.hide(cid));
+  }
+
+  private static LocalTable<Map.Entry<String, Cid>, PendingCommit> table(
+      PendingCommit.Reason reason) {
+    return reason == PendingCommit.Reason.KEYS ? FOR_KEYS : FOR_BLOCKS;
   }
 
   private static String text(@Nullable DocId docId) {
     return docId == null ? "" : docId.text();
   }
 
-  private static List<PendingCommit> decode(
-      PendingCommit.Reason reason, List<LocalState.Entry> entries) {
-    return entries.stream().map(entry -> decode(reason, entry.value())).toList();
+  private static Codec<PendingCommit> codec(PendingCommit.Reason reason) {
+    return new Codec<>(PendingCommitStore::write, in -> read(reason, in)).after(1);
   }
 
-  private static PendingCommit decode(PendingCommit.Reason reason, byte[] value) {
-    var in = new ByteSource(value);
-    if (in.octet() != VERSION) {
-      throw ByteSource.corrupt(null);
-    }
+  private static PendingCommit read(PendingCommit.Reason reason, ByteSource in) {
     Cid cid = Cid.fromBytes(in.prefixed().toArray());
     Instant since = Instant.ofEpochSecond(in.varint());
     String collectionId = in.text();

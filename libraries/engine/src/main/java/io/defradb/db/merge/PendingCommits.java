@@ -4,9 +4,9 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.LocalState;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
@@ -280,7 +280,7 @@ public final class PendingCommits {
 
   public int count() {
     try (Transaction transaction = database.begin(true)) {
-      return transaction.local().count(LocalState.Space.MERGE_WANT, new byte[0]);
+      return PendingCommitStore.count(transaction.local());
     }
   }
 }

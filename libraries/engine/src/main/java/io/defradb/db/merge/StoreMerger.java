@@ -8,13 +8,14 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitAdmission;
 import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentSummary;
-import io.defradb.db.LocalState;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.UnappliedField;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.Space;
 import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
@@ -69,9 +70,9 @@ public final class StoreMerger implements BlockMerger {
   /** Usually no commit waits, and no document was removed, which saves a dozen look-ups each. */
   @Override
   public void prepare(String collectionId) {
-    byte[] waiting = {(byte) LocalState.Space.MERGE_WANT.number()};
+
     target.overlay().expectEmpty(ColumnFamilies.PENDING, KeyRange.ALL);
-    target.overlay().expectEmpty(ColumnFamilies.LOCAL, KeyRange.prefix(waiting));
+    target.overlay().expectEmpty(ColumnFamilies.LOCAL, Space.MERGE_WANT.range());
     target.markers().prepare(collectionId);
     target.markers().prepareCreation(collectionId);
   }

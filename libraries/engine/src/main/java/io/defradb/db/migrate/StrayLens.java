@@ -1,9 +1,10 @@
 package io.defradb.db.migrate;
 
 import io.defradb.db.Catalog;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.error.DefraException;
 import io.defradb.lens.LensConfig;
 import io.defradb.logging.Loggers;
@@ -27,7 +28,8 @@ public record StrayLens(String collection, String versionId, String patched) {
   /** The label of the warning. */
   public static final String CAUSE = "stray_lens";
 
-  private static final int INTENDED = 'L';
+  private static final LocalTable<String, Boolean> INTENDED =
+      LocalTable.of(RecordKind.INTENDED_LENS, Codec.TEXT, Codec.EMPTY.after(1));
 
   /** Returns the stray lenses of active and inactive versions, sorted by collection. */
   public static List<StrayLens> find(Transaction transaction) {
@@ -45,7 +47,7 @@ public record StrayLens(String collection, String versionId, String patched) {
             .computeIfAbsent(version.transformJson(), it -> new ArrayList<>())
             .add(version);
       } else if (!catalog.isRemoved(version.collectionId())
-          && transaction.local().get(Space.ACCOUNT, key(version)) == null) {
+          && !INTENDED.contains(transaction.local(), version.versionId())) {
         unchanged.add(version);
       }
     }
@@ -63,7 +65,7 @@ public record StrayLens(String collection, String versionId, String patched) {
   /** Records that an operator has set the lens of this very version, so that it is not reported. */
   public static void markIntended(Transaction transaction, CollectionVersion version) {
     if (hasLens(version)) {
-      transaction.local().put(Space.ACCOUNT, key(version), new byte[] {1});
+      INTENDED.put(transaction.local(), version.versionId(), true);
     }
   }
 
@@ -74,10 +76,6 @@ public record StrayLens(String collection, String versionId, String patched) {
     } catch (DefraException invalid) {
       return false; // a schema patch rejects such a lens, and it must not prevent a start
     }
-  }
-
-  private static byte[] key(CollectionVersion version) {
-    return new ByteSink().octet(INTENDED).text(version.versionId()).toBytes();
   }
 
   /** Returns the effect and the remedy. It is short enough for the report of a fleet's member. */

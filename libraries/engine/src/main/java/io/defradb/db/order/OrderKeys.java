@@ -1,6 +1,6 @@
 package io.defradb.db.order;
 
-import io.defradb.db.LocalState;
+import io.defradb.db.local.RecordKind;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
  * values nor DocIDs.
  */
 final class OrderKeys {
-  private static final byte SPACE = (byte) LocalState.Space.INDEX_ORDER.number();
+  private static final byte SPACE = (byte) RecordKind.INDEX_ORDER.space().number();
 
   private OrderKeys() {}
 

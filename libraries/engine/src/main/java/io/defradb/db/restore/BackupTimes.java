@@ -1,8 +1,9 @@
 package io.defradb.db.restore;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.multiformats.Bytes;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,8 +17,12 @@ import java.util.stream.Collectors;
  */
 public record BackupTimes(List<Instant> times) {
   public static final BackupTimes UNKNOWN = new BackupTimes(List.of());
-  private static final byte[] KEY = {'b'};
-  private static final byte[] SENT = {'s'};
+  private static final LocalValue<BackupTimes> BEGUN =
+      LocalValue.of(
+          RecordKind.BACKUP_TIMES, 'b', Codec.UTF8.map(BackupTimes::parse, BackupTimes::toText));
+  private static final LocalValue<Instant> SENT =
+      LocalValue.of(
+          RecordKind.BACKUP_TIMES, 's', Codec.UTF8.map(Instant::parse, Instant::toString));
   private static final int TIMES_MAX = 256;
 
   public BackupTimes {
@@ -30,8 +35,7 @@ public record BackupTimes(List<Instant> times) {
   }
 
   public static BackupTimes read(LocalState local) {
-    byte[] stored = local.get(Space.RESTORE, KEY);
-    return stored == null ? UNKNOWN : parse(Bytes.wrap(stored).toUtf8());
+    return BEGUN.get(local).orElse(UNKNOWN);
   }
 
   /** Records a backup, before its files are copied. */
@@ -40,18 +44,17 @@ public record BackupTimes(List<Instant> times) {
     times.add(time);
     var latest =
         new BackupTimes(times.subList(Math.max(0, times.size() - TIMES_MAX), times.size()));
-    local.put(Space.RESTORE, KEY, Bytes.utf8(latest.toText()).toArray());
+    BEGUN.set(local, latest);
   }
 
   /** Records the time of a backup whose files were all sent. */
   public static void noteSent(LocalState local, Instant time) {
-    local.put(Space.RESTORE, SENT, Bytes.utf8(time.toString()).toArray());
+    SENT.set(local, time);
   }
 
   /** Returns the time of {@link #noteSent}; the epoch if there is none. */
   public static Instant lastSent(LocalState local) {
-    byte[] stored = local.get(Space.RESTORE, SENT);
-    return stored == null ? Instant.EPOCH : Instant.parse(Bytes.wrap(stored).toUtf8());
+    return SENT.get(local).orElse(Instant.EPOCH);
   }
 
   public String toText() {

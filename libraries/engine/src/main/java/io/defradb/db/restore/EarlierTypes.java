@@ -1,9 +1,9 @@
 package io.defradb.db.restore;
 
 import io.defradb.db.Catalog;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.catalog.TypeHistory;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.txn.Inspection;
@@ -58,7 +58,7 @@ final class EarlierTypes {
     Catalog catalog = view.transaction().catalog();
     String id = version.collectionId();
     CollectionVersion active = before == null ? null : before.active();
-    if (!view.transaction().local().list(Space.FLEET, new byte[] {'d'}, 1).isEmpty()) {
+    if (RecordKind.FLEET_DESCRIPTION.exists(view.transaction().local())) {
       irreversible.add(
           "the type "
               + version.name()

@@ -1,8 +1,9 @@
 package io.defradb.db.restore;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.multiformats.Bytes;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import java.time.Instant;
 import java.util.List;
 
@@ -14,13 +15,15 @@ import java.util.List;
  * @param feedId the feed of the original node, which can have run beyond that time
  */
 public record HistoryGap(Instant from, Instant to, String feedId) {
-  private static final String PREFIX = "g";
+  private static final LocalTable<String, HistoryGap> GAPS =
+      LocalTable.of(
+          RecordKind.HISTORY_GAP,
+          Codec.UTF8,
+          Codec.UTF8.map(HistoryGap::parse, HistoryGap::toText));
 
   /** Returns the gaps of a store. */
   public static List<HistoryGap> all(LocalState local) {
-    return local.list(Space.RESTORE, Bytes.utf8(PREFIX).toArray()).stream()
-        .map(entry -> parse(Bytes.wrap(entry.value()).toUtf8()))
-        .toList();
+    return GAPS.values(local);
   }
 
   /** Reads the result of {@link #toText}. */
@@ -34,7 +37,7 @@ public record HistoryGap(Instant from, Instant to, String feedId) {
   }
 
   public void store(LocalState local) {
-    local.put(Space.RESTORE, Bytes.utf8(PREFIX + from).toArray(), Bytes.utf8(toText()).toArray());
+    GAPS.put(local, from.toString(), this);
   }
 
   boolean contains(Instant time) {

@@ -4,7 +4,6 @@ import io.defradb.db.Transaction;
 import io.defradb.db.feed.FeedFloors;
 import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.Optional;
@@ -27,9 +26,9 @@ final class LaterRemovals {
     var forgotten = new Forgotten(transaction, collection);
     long truncatedAt = forgotten.until(Forgotten.Cause.TRUNCATION);
     boolean isTruncated = truncatedAt > 0 && truncatedAt >= time.getEpochSecond();
-    boolean isDated = records.get(Figure.REMOVED_AT) > 0;
+    boolean isDated = forgotten.lastRemoval().isPresent();
     if (isDated
-        ? records.time(Figure.REMOVED_AT).isAfter(time)
+        ? forgotten.lastRemoval().orElseThrow().isAfter(time)
         : isTruncated
             || forgotten.hasEvicted()
             || forgotten.hasCut()
@@ -43,7 +42,7 @@ final class LaterRemovals {
                   + name
                   + " since then");
     }
-    return records.time(Figure.POLICY_SET_AT).isAfter(time)
+    return records.policySetAt().isAfter(time)
         ? Optional.of("the retention policy of " + name + " has changed since then")
         : Optional.empty();
   }

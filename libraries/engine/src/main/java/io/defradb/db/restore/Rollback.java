@@ -3,12 +3,13 @@ package io.defradb.db.restore;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.EntryCollections;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.apply.HeadSet;
 import io.defradb.db.feed.FeedOrigins;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.LogEntry;
-import io.defradb.db.log.LogKeys;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.txn.StoreDatabase;
 import io.defradb.document.DocId;
@@ -36,8 +37,9 @@ import org.jspecify.annotations.Nullable;
  * failure it is unusable.
  */
 public final class Rollback {
-  /** The key of the log's end after the last rollback. Entries before it are out of order. */
-  private static final byte[] REWRITTEN = {'r'};
+  /** The log's end after the last rollback. Entries before it are out of order. */
+  private static final LocalValue<Long> REWRITTEN =
+      LocalValue.of(RecordKind.RESTORE_POSITION, 'r', Codec.U64);
 
   private static final int ENTRIES_MAX = 1_000;
   private static final long BYTES_MAX = 16L << 20;
@@ -75,8 +77,8 @@ public final class Rollback {
     try (Transaction transaction = database.begin(true)) {
       point = Math.min(wanted.resolve(transaction.log()), database.lastSeq());
       time = wanted.earliest(transaction.log());
-      byte[] rewritten = transaction.local().get(Space.RESTORE, REWRITTEN);
-      if (rewritten != null && point < LogKeys.seq(rewritten)) {
+      long rewritten = REWRITTEN.get(transaction.local()).orElse(0L);
+      if (point < rewritten) {
         throw unreachable("the node was restored as of an earlier point since then");
       }
       database.inspect(true, view -> types.read(view, point));
@@ -90,8 +92,7 @@ public final class Rollback {
         differences.add("the node was later restored from a backup that ends before that time");
       }
       if (wanted instanceof RestorePoint.Time
-          && ClockJumps.surround(
-              transaction.log(), rewritten == null ? 0 : LogKeys.seq(rewritten), point, time)) {
+          && ClockJumps.surround(transaction.log(), rewritten, point, time)) {
         differences.add(
             "the node's clock was set back around that time, so later changes can have earlier times (a sequence number is exact for documents)");
       }
@@ -127,7 +128,7 @@ public final class Rollback {
     }
     ConflictRetry.OWN.commit(database, transaction -> types.complete(transaction.catalog()));
     try (Transaction transaction = database.begin(false)) {
-      transaction.local().put(Space.RESTORE, REWRITTEN, LogKeys.seq(database.lastSeq()));
+      REWRITTEN.set(transaction.local(), database.lastSeq());
       FeedOrigins.clear(transaction.local());
       transaction.commit();
     }

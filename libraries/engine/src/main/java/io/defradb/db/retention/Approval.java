@@ -1,12 +1,12 @@
 package io.defradb.db.retention;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.feed.Deliveries;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.identity.Generations;
+import io.defradb.db.local.LocalState;
 import io.defradb.db.merge.DeferredFields;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PendingCommitStore;

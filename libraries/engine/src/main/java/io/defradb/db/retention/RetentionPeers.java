@@ -1,7 +1,7 @@
 package io.defradb.db.retention;
 
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.keeper.Confirmation;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
@@ -63,7 +63,7 @@ public interface RetentionPeers {
 
   /** Returns what the replicators have not delivered of a collection. */
   default List<Hold> holds(Transaction transaction, CollectionVersion collection) {
-    return transaction.local().list(Space.REPLICATOR, new byte[] {'r'}, 1).isEmpty()
+    return !RecordKind.REPLICATOR.exists(transaction.local())
         ? List.of()
         : List.of(
             new Hold(0, Set.of(), "this node has replicators, and replication is not running"));

@@ -4,10 +4,12 @@ import io.defradb.crdt.Delta;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.EncryptionBlock;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
 import io.defradb.document.ValueCbor;
 import io.defradb.error.DefraException;
@@ -15,10 +17,8 @@ import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +35,26 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public record FieldKeys(LocalState local, int shortId) {
+  private static final Codec<Cid> DIGEST =
+      Codec.BYTES.map(digest -> new Cid(Cid.DAG_CBOR, digest), Cid::digest);
+  private static final Codec<DocId> UUID =
+      new Codec<>(
+          (it, out) -> out.raw(uuid(it)), in -> DocumentKey.docId(in.raw(DocumentKey.UUID_BYTES)));
+  private static final GroupedTable<Integer, Cid, Stored> KEYS =
+      GroupedTable.byCollection(
+          RecordKind.FIELD_KEY,
+          'k',
+          DIGEST,
+          new Codec<>(
+              (it, out) -> out.bool(it.isOwn).raw(it.key.encode()),
+              in -> new Stored(in.bool(), EncryptionBlock.decode(in.rest()))));
+  private static final GroupedTable<Integer, Map.Entry<DocId, Cid>, String> MISSING =
+      GroupedTable.byCollection(RecordKind.FIELD_KEY, 'm', UUID.and(DIGEST), Codec.UTF8);
+  private static final GroupedTable<Integer, DocId, Boolean> THIRD_PARTY =
+      GroupedTable.byCollection(RecordKind.FIELD_KEY, 't', UUID, Codec.EMPTY);
+
+  private record Stored(boolean isOwn, EncryptionBlock key) {}
+
   /** The key of an applied block, which this node lacks. */
   public record Missing(DocId docId, String field, Cid key) {}
 
@@ -74,24 +94,17 @@ public record FieldKeys(LocalState local, int shortId) {
 
   /** Returns a stored key. */
   public Optional<EncryptionBlock> find(Cid key) {
-    return Optional.ofNullable(local.get(Space.FIELD_KEY, name('k', null, key)))
-        .map(stored -> EncryptionBlock.decode(Arrays.copyOfRange(stored, 1, stored.length)));
+    return KEYS.of(shortId).get(local, key).map(Stored::key);
   }
 
   /** Returns whether this node has made a key. */
   public boolean isOwn(Cid key) {
-    byte[] stored = local.get(Space.FIELD_KEY, name('k', null, key));
-    return stored != null && stored[0] == 1;
+    return KEYS.of(shortId).get(local, key).filter(Stored::isOwn).isPresent();
   }
 
   /** Stores the key of another node, and returns whether an applied block has lacked it. */
   public boolean keep(EncryptionBlock key) {
-    byte[] missing = name('m', key.docId(), put(key, false));
-    boolean wasMissing = local.get(Space.FIELD_KEY, missing) != null;
-    if (wasMissing) {
-      local.delete(Space.FIELD_KEY, missing);
-    }
-    return wasMissing;
+    return MISSING.of(shortId).remove(local, Map.entry(key.docId(), put(key, false)));
   }
 
   /** Lists the key of a sealed block as missing, unless it is stored. */
@@ -99,8 +112,7 @@ public record FieldKeys(LocalState local, int shortId) {
     var delta = (Delta.Lww) sealed.delta();
     Cid key = Objects.requireNonNull(sealed.encryption());
     if (find(key).isEmpty()) {
-      local.put(
-          Space.FIELD_KEY, name('m', delta.docId(), key), Bytes.utf8(delta.fieldName()).toArray());
+      MISSING.of(shortId).put(local, Map.entry(delta.docId(), key), delta.fieldName());
     }
   }
 
@@ -108,77 +120,59 @@ public record FieldKeys(LocalState local, int shortId) {
   public void forget(Block sealed) {
     Cid key = Objects.requireNonNull(sealed.encryption());
     if (keyOf(sealed).isPresent()) {
-      local.delete(Space.FIELD_KEY, name('k', null, key));
+      KEYS.of(shortId).delete(local, key);
     }
-    local.delete(Space.FIELD_KEY, name('m', ((Delta.Lww) sealed.delta()).docId(), key));
+    MISSING.of(shortId).delete(local, Map.entry(((Delta.Lww) sealed.delta()).docId(), key));
   }
 
   /** Deletes the record of {@link #noteThirdParty}. */
   public void forgetThirdParty(DocId docId) {
-    local.delete(Space.FIELD_KEY, name('t', docId, null));
+    THIRD_PARTY.of(shortId).delete(local, docId);
   }
 
   /** Returns at most {@code max} missing keys of a document. */
   public List<Missing> missing(DocId docId, int max) {
-    return decode(local.list(Space.FIELD_KEY, name('m', docId, null), max));
+    return list(MISSING.of(shortId).startingWith(UUID, docId).page(local, null, max));
   }
 
   /** Returns at most {@code max} missing keys after {@code last}; {@code null} = from the first. */
   public List<Missing> missingAfter(@Nullable Missing last, int max) {
-    byte[] prefix = name('m', null, null);
-    byte[] from = last == null ? prefix : name('m', last.docId, last.key);
-    return decode(local.list(Space.FIELD_KEY, prefix, Arrays.copyOf(from, from.length + 1), max));
+    return list(
+        MISSING
+            .of(shortId)
+            .page(local, last == null ? null : Map.entry(last.docId, last.key), max));
   }
 
   /** Records that a key of a document has come from another peer than the document itself. */
   public void noteThirdParty(DocId docId) {
-    local.put(Space.FIELD_KEY, name('t', docId, null), new byte[0]);
+    THIRD_PARTY.of(shortId).put(local, docId, true);
   }
 
   /** Returns whether {@link #noteThirdParty} was called for a document. */
   public boolean hasThirdParty(DocId docId) {
-    return local.get(Space.FIELD_KEY, name('t', docId, null)) != null;
+    return THIRD_PARTY.of(shortId).contains(local, docId);
   }
 
   private Cid put(EncryptionBlock key, boolean isOwn) {
-    byte[] block = key.encode();
-    Cid cid = BlockCodec.cid(block);
+    Cid cid = BlockCodec.cid(key.encode());
     if (isOwn || find(cid).isEmpty()) {
-      local.put(
-          Space.FIELD_KEY,
-          name('k', null, cid),
-          ByteBuffer.allocate(1 + block.length).put((byte) (isOwn ? 1 : 0)).put(block).array());
+      KEYS.of(shortId).put(local, cid, new Stored(isOwn, key));
     }
     return cid;
   }
 
-  private static List<Missing> decode(List<LocalState.Entry> entries) {
-    List<Missing> missing = new ArrayList<>();
-    for (LocalState.Entry entry : entries) {
-      byte[] name = entry.key();
-      Bytes digest =
-          Bytes.wrap(Arrays.copyOfRange(name, name.length - Cid.DIGEST_BYTES, name.length));
-      missing.add(
-          new Missing(
-              DocumentKey.docId(name, Integer.BYTES + 1),
-              Bytes.wrap(entry.value()).toUtf8(),
-              new Cid(Cid.DAG_CBOR, digest)));
-    }
-    return missing;
+  private static List<Missing> list(Map<Map.Entry<DocId, Cid>, String> page) {
+    return page.entrySet().stream()
+        .map(it -> new Missing(it.getKey().getKey(), it.getValue(), it.getKey().getValue()))
+        .toList();
   }
 
-  private byte[] name(char kind, @Nullable DocId docId, @Nullable Cid key) {
-    byte[] uuid = docId == null ? new byte[0] : DocumentKey.uuid(docId);
+  private static byte[] uuid(DocId docId) {
+    byte[] uuid = DocumentKey.uuid(docId);
     if (uuid == null) {
       throw new DefraException(
           ErrorCode.INVALID_ARGUMENT, "the key of a field has a malformed DocID");
     }
-    byte[] digest = key == null ? new byte[0] : key.digest().unsafeArray();
-    return ByteBuffer.allocate(Integer.BYTES + 1 + uuid.length + digest.length)
-        .putInt(shortId)
-        .put((byte) kind)
-        .put(uuid)
-        .put(digest)
-        .array();
+    return uuid;
   }
 }

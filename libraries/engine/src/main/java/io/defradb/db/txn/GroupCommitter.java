@@ -1,6 +1,7 @@
 package io.defradb.db.txn;
 
 import io.defradb.db.catalog.CatalogState;
+import io.defradb.db.local.OverlayLocalState;
 import io.defradb.db.location.BlockIndex;
 import io.defradb.db.overlay.LongSet;
 import io.defradb.error.DefraException;

@@ -1,10 +1,10 @@
 package io.defradb.db.txn;
 
 import io.defradb.acp.AccessStore;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.local.OverlayLocalState;
 import io.defradb.db.overlay.Overlay;
+import io.defradb.multiformats.Bytes;
 import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.Snapshot;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LocalAccessStore implements AccessStore, AutoCloseable {
   private final Overlay overlay;
-  private final LocalState local;
+  private final SnapshotAccessStore own;
   private final KeyValueStore store;
   private final AtomicLong changes;
   private long seenChanges;
@@ -33,7 +33,7 @@ final class LocalAccessStore implements AccessStore, AutoCloseable {
    */
   LocalAccessStore(Overlay overlay, KeyValueStore store, AtomicLong changes) {
     this.overlay = overlay;
-    this.local = new OverlayLocalState(overlay);
+    this.own = new SnapshotAccessStore(new OverlayLocalState(overlay));
     this.store = store;
     this.changes = changes;
     this.seenChanges = changes.get();
@@ -41,7 +41,7 @@ final class LocalAccessStore implements AccessStore, AutoCloseable {
 
   @Override
   public byte @Nullable [] get(byte[] key) {
-    byte[] stored = OverlayLocalState.stored(Space.ACCESS, key);
+    byte[] stored = SnapshotAccessStore.RECORDS.storedKey(Bytes.wrap(key));
     Snapshot newer = newerState();
     if (newer == null || overlay.hasWrites(ColumnFamilies.LOCAL, KeyRange.prefix(stored))) {
       return overlay.get(ColumnFamilies.LOCAL, stored);
@@ -63,17 +63,17 @@ final class LocalAccessStore implements AccessStore, AutoCloseable {
 
   @Override
   public void put(byte[] key, byte[] value) {
-    local.put(Space.ACCESS, key, value);
+    own.put(key, value);
   }
 
   @Override
   public void delete(byte[] key) {
-    local.delete(Space.ACCESS, key);
+    own.delete(key);
   }
 
   @Override
   public void deleteAll(byte[] prefix) {
-    local.list(Space.ACCESS, prefix).forEach(entry -> delete(entry.key()));
+    own.deleteAll(prefix);
   }
 
   /** Notes that this transaction changes a relationship. */

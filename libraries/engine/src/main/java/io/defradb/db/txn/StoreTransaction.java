@@ -15,7 +15,6 @@ import io.defradb.db.DiscardListener;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
 import io.defradb.db.ExternalAccess;
-import io.defradb.db.LocalState;
 import io.defradb.db.ReadListener;
 import io.defradb.db.Slices;
 import io.defradb.db.StoredDocument;
@@ -36,6 +35,8 @@ import io.defradb.db.fetch.StoreCommits;
 import io.defradb.db.fetch.StoreReader;
 import io.defradb.db.identity.KeyFinder;
 import io.defradb.db.index.IndexBuilder;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.OverlayLocalState;
 import io.defradb.db.location.BlockFinder;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
@@ -500,7 +501,9 @@ final class StoreTransaction implements Transaction {
 
   @Override
   public Optional<ViewStamps> viewStamps() {
-    return Optional.of(new ViewStamps(accessStore, local(), catalog, database.settings().clock()));
+    return Optional.of(
+        new ViewStamps(
+            accessStore, new SnapshotAccessStore(local()), catalog, database.settings().clock()));
   }
 
   /** Withdraws the rows of views if a document, or possibly a field, is no longer public. */

@@ -1,7 +1,10 @@
 package io.defradb.db.upgrade;
 
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
+import io.defradb.db.local.Space;
 import io.defradb.db.log.Frame;
 import io.defradb.db.log.LogKeys;
 import io.defradb.db.merge.PendingCommitStore;
@@ -14,7 +17,6 @@ import io.defradb.storage.KeyValueStore;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.BinaryOperator;
 
@@ -25,12 +27,11 @@ import java.util.function.BinaryOperator;
 public final class FramesStep implements FormatStep {
   private static final int BATCH_BYTES = 1 << 20;
 
-  FramesStep() {}
+  /** The record that exists until the conversion has ended. */
+  public static final LocalValue<Boolean> CONVERSION =
+      LocalValue.of(RecordKind.RECLAIM_PROGRESS, 'v', Codec.EMPTY);
 
-  /** Returns the key in {@link Space#RETENTION} that exists until the conversion has ended. */
-  public static byte[] conversionKey() {
-    return new byte[] {'v'};
-  }
+  FramesStep() {}
 
   @Override
   public void run(KeyValueStore store) {
@@ -50,13 +51,12 @@ public final class FramesStep implements FormatStep {
             store,
             snapshot,
             ColumnFamilies.LOCAL,
-            KeyRange.prefix(local(Space.MERGE_WANT, new byte[0])),
-            (key, value) -> local(Space.MERGE_WANT, PendingCommitStore.keyOf(key[1], value, mask)));
+            Space.MERGE_WANT.range(),
+            (key, value) -> PendingCommitStore.storedKey(key, value, mask));
       }
     }
     store.writeBeforeOthers(
-        new WriteBatch()
-            .put(ColumnFamilies.LOCAL, local(Space.RETENTION, conversionKey()), new byte[0]));
+        new WriteBatch().put(ColumnFamilies.LOCAL, CONVERSION.storedKey(), new byte[0]));
   }
 
   /** A new store records its version at its second opening, and has nothing to convert. */
@@ -64,10 +64,6 @@ public final class FramesStep implements FormatStep {
     try (Cursor log = snapshot.cursor(LogKeys.ENTRIES, KeyRange.ALL, false)) {
       return log.next() && Frame.isOfOlderFormat(log.value());
     }
-  }
-
-  private static byte[] local(Space space, byte[] key) {
-    return ByteBuffer.allocate(1 + key.length).put((byte) space.number()).put(key).array();
   }
 
   private static void rename(

@@ -3,12 +3,12 @@ package io.defradb.db.verify;
 import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.SignatureCheck;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.index.IndexEntries;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.keys.DocumentRecord;
 import io.defradb.db.keys.StoredFields;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogCodec;
 import io.defradb.db.log.LogEntry;
@@ -182,9 +182,9 @@ final class EntryChecks {
   }
 
   static Optional<Finding> local(Inspection view, StoredBlocks blocks, byte[] key, byte[] value) {
-    return key[0] != Space.LOST.number()
+    return !RecordKind.LOST_DOCUMENT.has(key)
         ? Optional.empty()
-        : Optional.of(LostDocument.decode(Arrays.copyOfRange(key, 1, key.length), value))
+        : Optional.of(LostDocument.decode(key, value))
             .filter(lost -> lost.isMissing(view.transaction()))
             .map(lost -> lost.toFinding(view));
   }

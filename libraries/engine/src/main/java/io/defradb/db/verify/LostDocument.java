@@ -1,17 +1,17 @@
 package io.defradb.db.verify;
 
 import io.defradb.db.BlockMerger;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.txn.Inspection;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
-import io.defradb.storage.KeyGaps;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,38 +26,44 @@ public record LostDocument(String collectionId, String docId, List<Cid> heads) {
   /** Stands for lost commits that no remaining entry names. */
   public static final LostDocument UNKNOWN = new LostDocument("", "", List.of());
 
+  /** By the collection ID and the DocID. */
+  private static final LocalTable<Map.Entry<String, String>, LostDocument> LOST =
+      LocalTable.keyed(
+          RecordKind.LOST_DOCUMENT,
+          Codec.TEXT.and(Codec.TEXT),
+          key ->
+              new Codec<>(
+                  (it, out) -> out.cids(it.heads),
+                  in -> new LostDocument(key.getKey(), key.getValue(), in.cids())));
+
   /** Returns up to {@code max} entries after {@code last}; {@code null} = from the first. */
   public static List<LostDocument> list(LocalState local, @Nullable LostDocument last, int max) {
-    byte[] from = last == null ? new byte[0] : KeyGaps.after(last.key());
-    return local.list(Space.LOST, new byte[0], from, max).stream()
-        .map(entry -> decode(entry.key(), entry.value()))
-        .toList();
+    return List.copyOf(LOST.page(local, last == null ? null : last.key(), max).values());
   }
 
-  static LostDocument decode(byte[] key, byte[] value) {
-    var in = new ByteSource(key);
-    return new LostDocument(in.text(), in.text(), new ByteSource(value).cids());
+  static LostDocument decode(byte[] storedKey, byte[] value) {
+    return LOST.value(storedKey, value);
   }
 
   /** Returns whether the list has an entry for a document, whatever its heads. */
   public static boolean isListed(LocalState local, String collectionId, String docId) {
-    return local.get(Space.LOST, new LostDocument(collectionId, docId, List.of()).key()) != null;
+    return LOST.contains(local, Map.entry(collectionId, docId));
   }
 
   /** Lists the document. It keeps the heads of an earlier entry. */
   public void add(LocalState local) {
-    byte[] earlier = local.get(Space.LOST, key());
+
     Set<Cid> all = new LinkedHashSet<>(heads);
-    all.addAll(earlier == null ? List.of() : new ByteSource(earlier).cids());
-    local.put(Space.LOST, key(), new ByteSink().cids(all).toBytes());
+    LOST.get(local, key()).ifPresent(earlier -> all.addAll(earlier.heads));
+    LOST.put(local, key(), new LostDocument(collectionId, docId, List.copyOf(all)));
   }
 
   public void remove(LocalState local) {
-    local.delete(Space.LOST, key());
+    LOST.delete(local, key());
   }
 
-  private byte[] key() {
-    return new ByteSink().text(collectionId).text(docId).toBytes();
+  private Map.Entry<String, String> key() {
+    return Map.entry(collectionId, docId);
   }
 
   /** Returns false once the heads are applied again, or the document was erased or dropped. */

@@ -10,8 +10,9 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.Database;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.DocumentWriter;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.local.LocalState;
 import io.defradb.db.log.FrameWriter;
 import io.defradb.db.log.LogCodec;
 import io.defradb.db.log.LogEntry;
@@ -28,12 +29,13 @@ import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import io.defradb.schema.PlainCollection;
 import io.defradb.schema.SchemaFieldKind;
+import io.defradb.storage.Cursor;
+import io.defradb.storage.KeyRange;
 import io.defradb.storage.KeyValueStore.Durability;
 import io.defradb.storage.Snapshot;
 import io.defradb.storage.WriteBatch;
 import io.defradb.storage.memory.MemoryStore;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +45,7 @@ import java.util.TreeMap;
 /** A database with only a log, two collections and local state. */
 final class LogDatabase implements Database {
   final MemoryStore store = new MemoryStore();
-  private final TreeMap<byte[], byte[]> local = new TreeMap<>(Arrays::compareUnsigned);
+  private final MemoryStore local = new MemoryStore();
   private final Catalog catalog = new TwoCollections();
   private long seq;
   private Set<String> hidden = Set.of();
@@ -184,46 +186,26 @@ final class LogDatabase implements Database {
       snapshot.close();
     }
 
-    private byte[] key(Space space, byte[] key) {
-      byte[] full = new byte[1 + key.length];
-      full[0] = (byte) space.number();
-      System.arraycopy(key, 0, full, 1, key.length);
-      return full;
+    @Override
+    public byte[] get(byte[] key) {
+      try (Snapshot now = local.snapshot()) {
+        return now.get(ColumnFamilies.LOCAL, key);
+      }
     }
 
     @Override
-    public byte[] get(Space space, byte[] key) {
-      return local.get(key(space, key));
+    public void put(byte[] key, byte[] value) {
+      local.write(new WriteBatch().put(ColumnFamilies.LOCAL, key, value), Durability.OS);
     }
 
     @Override
-    public void put(Space space, byte[] key, byte[] value) {
-      local.put(key(space, key), value);
+    public void delete(byte[] key) {
+      local.write(new WriteBatch().delete(ColumnFamilies.LOCAL, key), Durability.OS);
     }
 
     @Override
-    public void delete(Space space, byte[] key) {
-      local.remove(key(space, key));
-    }
-
-    @Override
-    public List<Entry> list(Space space, byte[] prefix, byte[] from, int max) {
-      byte[] begin = key(space, prefix);
-      return local.tailMap(key(space, from), true).entrySet().stream()
-          .takeWhile(
-              it ->
-                  it.getKey().length >= begin.length
-                      && Arrays.equals(it.getKey(), 0, begin.length, begin, 0, begin.length))
-          .limit(max)
-          .map(
-              it ->
-                  new Entry(Arrays.copyOfRange(it.getKey(), 1, it.getKey().length), it.getValue()))
-          .toList();
-    }
-
-    @Override
-    public int count(Space space, byte[] prefix) {
-      return list(space, prefix, Integer.MAX_VALUE).size();
+    public Cursor cursor(KeyRange range) {
+      return local.snapshot().cursor(ColumnFamilies.LOCAL, range, false);
     }
   }
 

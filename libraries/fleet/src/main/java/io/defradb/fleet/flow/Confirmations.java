@@ -1,5 +1,6 @@
 package io.defradb.fleet.flow;
 
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -10,7 +11,6 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.changes.CheckResult;
 import io.defradb.replication.gate.changes.Checkpoints;
 import io.defradb.replication.gate.changes.PullRequest;
-import io.defradb.replication.job.follow.SyncRecords;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.pull.PullClient;
 import io.defradb.replication.service.LinkServices;
@@ -35,7 +35,7 @@ final class Confirmations {
 
   private final LinkServices services;
   private final Supplier<FlowPlan> plan;
-  private final SyncRecords records;
+  private final Database database;
   private final TaskScope scope;
   private final PullClient client;
   private final PeerId hub;
@@ -48,7 +48,7 @@ final class Confirmations {
       LinkServices services, Supplier<FlowPlan> plan, TaskScope scope, Connection connection) {
     this.services = services;
     this.plan = plan;
-    this.records = new SyncRecords(services.database());
+    this.database = services.database();
     this.scope = scope;
     this.client = new PullClient(connection);
     this.hub = connection.remotePeer();
@@ -68,12 +68,12 @@ final class Confirmations {
   /** Returns whether the check after a restart would have to name many commits. */
   private boolean isFarAhead() {
     return services.database().read(it -> it.log().newestSeq())
-            - HubRecord.load(records, hub).confirmed()
+            - HubRecord.load(database, hub).confirmed()
         > FAR_AHEAD_ENTRIES;
   }
 
   private Outcome confirm() {
-    HubRecord last = HubRecord.load(records, hub);
+    HubRecord last = HubRecord.load(database, hub);
     try (Transaction transaction = services.database().begin(true)) {
       var progress = new PushProgress(transaction, hub);
       Map<String, String> filters = progress.filters();
@@ -105,7 +105,7 @@ final class Confirmations {
   private void store(
       CheckResult result, Map<String, String> filters, long previous, long seq, Bytes checkpoint) {
     if (services.database().read(it -> new PushProgress(it, hub).filters()).equals(filters)) {
-      HubRecord.load(records, hub).withConfirmed(result.position(), seq).store(records, hub);
+      HubRecord.load(database, hub).withConfirmed(result.position(), seq).store(database, hub);
       storeCopies(result, previous);
       if (!checkpoint.isEmpty()) {
         Checkpoints.add(services.database(), hub, covered(filters), checkpoint, result);
@@ -125,9 +125,9 @@ final class Confirmations {
     for (CheckResult.Copy copy : result.copies()) {
       for (PeerAddresses other : plan.get().hubs()) {
         if (other.id().toString().equals(copy.hub())) {
-          HubRecord known = HubRecord.load(records, other.id());
+          HubRecord known = HubRecord.load(database, other.id());
           if (seq > known.confirmed()) {
-            known.withConfirmed(copy.position(), seq).store(records, other.id());
+            known.withConfirmed(copy.position(), seq).store(database, other.id());
           }
         }
       }

@@ -1,6 +1,7 @@
 package io.defradb.fleet.flow;
 
 import io.defradb.db.CommitReader;
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
@@ -13,7 +14,6 @@ import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.gate.scope.Scopes;
-import io.defradb.replication.job.follow.SyncRecords;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.pull.PullClient;
 import io.defradb.replication.service.LinkServices;
@@ -43,7 +43,7 @@ final class DeliveryCheck {
   private static final String NOT_PUSHED = "";
 
   private final LinkServices services;
-  private final SyncRecords records;
+  private final Database database;
   private final Scopes scopes;
   private final TaskScope scope;
   private final PullClient client;
@@ -59,7 +59,7 @@ final class DeliveryCheck {
       Connection connection,
       Runnable onComplete) {
     this.services = services;
-    this.records = new SyncRecords(services.database());
+    this.database = services.database();
     this.scopes = new Scopes(services.filters()::compile);
     this.scope = scope;
     this.client = new PullClient(connection);
@@ -82,7 +82,7 @@ final class DeliveryCheck {
           if (!result.hasPosition() || !result.instance().equals(last.instance())) {
             long confirmed = result.hasPosition() ? last.confirmed() : 0;
             new HubRecord(result.instance(), result.position(), confirmed, confirmed, end)
-                .store(records, hub);
+                .store(database, hub);
           }
           checkNext();
         });
@@ -94,7 +94,7 @@ final class DeliveryCheck {
   }
 
   private HubRecord load() {
-    return HubRecord.load(records, hub);
+    return HubRecord.load(database, hub);
   }
 
   private void checkNext() {
@@ -149,7 +149,7 @@ final class DeliveryCheck {
           if (!missing.isEmpty()) { // they are withheld if no flow sends them again
             services.accounting().revoke(missing);
           }
-          load().withChecked(checked).store(records, hub);
+          load().withChecked(checked).store(database, hub);
           checkNext();
         });
   }

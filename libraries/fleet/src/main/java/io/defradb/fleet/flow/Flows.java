@@ -328,7 +328,7 @@ public final class Flows implements AutoCloseable {
                 ? current.hubs().stream()
                     .map(PeerAddresses::id)
                     .filter(hub -> !hub.equals(services.host().id()))
-                : HubRecord.hubs(context.pushes().records).stream()
+                : HubRecord.hubs(context.services().database()).stream()
                     .filter(hub -> !new PushProgress(transaction, hub).filters().isEmpty()))
             .map(Optional::of)
             .toList();

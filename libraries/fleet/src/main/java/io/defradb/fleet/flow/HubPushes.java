@@ -1,6 +1,11 @@
 package io.defradb.fleet.flow;
 
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.error.DefraException;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -8,7 +13,6 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.job.follow.PeerProblems;
-import io.defradb.replication.job.follow.SyncRecords;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.job.replicator.ReplicatorMove;
 import io.defradb.replication.job.replicator.Replicators;
@@ -26,32 +30,31 @@ import java.util.TreeSet;
  * hub to hub. Other collections of a replicator belong to the user, and stay. Uses the store.
  */
 final class HubPushes {
-  private static final String COLLECTIONS = "c";
+  private static final LocalTable<String, Boolean> OWNED =
+      LocalTable.of(RecordKind.FLOW_COLLECTION, Codec.UTF8, Codec.EMPTY);
 
-  final SyncRecords records;
+  private final Database database;
   private final LinkServices services;
   private final Replicators replicators;
 
   HubPushes(LinkServices services) {
     this.services = services;
     this.replicators = services.replicators();
-    this.records = new SyncRecords(services.database());
+    this.database = services.database();
   }
 
   /** Returns the IDs of the collections that the flows have added to replicators. */
   private Set<String> owned() {
-    Set<String> ids = new TreeSet<>();
-    records.keys(COLLECTIONS).forEach(key -> ids.add(key.substring(COLLECTIONS.length())));
-    return ids;
+    return new TreeSet<>(database.<List<String>>read(it -> OWNED.keys(it.local())));
   }
 
   /** Prepares the pushes to a hub. A device's hub takes over the progress of the previous hub. */
   void begin(PeerAddresses hub, FlowPlan plan) {
-    HubRecord.load(records, hub.id()).store(records, hub.id());
+    HubRecord.load(database, hub.id()).store(database, hub.id());
     if (!plan.linksAll()) {
-      for (PeerId other : HubRecord.hubs(records)) {
+      for (PeerId other : HubRecord.hubs(database)) {
         if (!other.equals(hub.id())) {
-          HubRecord.load(records, other).withoutInstance().store(records, other);
+          HubRecord.load(database, other).withoutInstance().store(database, other);
           new ReplicatorMove(services.database(), replicators).move(other, hub, owned());
         }
       }
@@ -61,17 +64,17 @@ final class HubPushes {
 
   /** Removes what is stored about the hubs that a plan does not list. */
   void forgetRemoved(FlowPlan plan) {
-    for (PeerId hub : HubRecord.hubs(records)) {
+    for (PeerId hub : HubRecord.hubs(database)) {
       if (plan.hubs().stream().noneMatch(listed -> listed.id().equals(hub))) {
         replicators.removeIf(hub, owned()::contains);
-        HubRecord.delete(records, hub);
+        HubRecord.delete(database, hub);
       }
     }
   }
 
   /** Stops the pushes to all hubs but some, unless a replicator also serves the user. */
   void suspendExcept(List<PeerId> linked) {
-    for (PeerId hub : HubRecord.hubs(records)) {
+    for (PeerId hub : HubRecord.hubs(database)) {
       try (Transaction transaction = services.database().begin(true)) {
         if (!linked.contains(hub) && !new PushProgress(transaction, hub).hasOthers(owned())) {
           replicators.suspend(hub);
@@ -127,14 +130,15 @@ final class HubPushes {
       }
     }
     if (!changed.isEmpty()) { // the confirmations do not cover the documents that enter the flows
-      for (PeerId known : plan.linksAll() ? List.of(hub.id()) : HubRecord.hubs(records)) {
-        HubRecord.load(records, known).withConfirmed(Bytes.EMPTY, 0).store(records, known);
+      for (PeerId known : plan.linksAll() ? List.of(hub.id()) : HubRecord.hubs(database)) {
+        HubRecord.load(database, known).withConfirmed(Bytes.EMPTY, 0).store(database, known);
       }
-      changed.forEach(id -> records.put(COLLECTIONS + id, Bytes.EMPTY));
+      ConflictRetry.OWN.commit(
+          database, it -> changed.forEach(id -> OWNED.put(it.local(), id, true)));
     }
     if (!dropped.isEmpty()) {
-      HubRecord.hubs(records).forEach(known -> replicators.removeIf(known, dropped::contains));
-      dropped.forEach(id -> records.delete(COLLECTIONS + id));
+      HubRecord.hubs(database).forEach(known -> replicators.removeIf(known, dropped::contains));
+      ConflictRetry.OWN.commit(database, it -> dropped.forEach(id -> OWNED.delete(it.local(), id)));
     }
     if (!filters.isEmpty() && (isRetry || !changed.isEmpty())) {
       services.push(hub, filters);

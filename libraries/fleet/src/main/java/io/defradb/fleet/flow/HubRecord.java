@@ -1,12 +1,17 @@
 package io.defradb.fleet.flow;
 
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.PeerCodec;
 import io.defradb.replication.gate.changes.Checkpoints;
 import io.defradb.replication.job.follow.SyncRecords;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A member's record of the commits that a hub has from it. The numbers are positions in the
@@ -20,33 +25,39 @@ import java.util.List;
  */
 record HubRecord(Bytes instance, Bytes position, long confirmed, long checked, long checkEnd) {
   private static final HubRecord UNKNOWN = new HubRecord(Bytes.EMPTY, Bytes.EMPTY, 0, 0, 0);
-  private static final String PREFIX = "h";
+  private static final LocalTable<PeerId, HubRecord> RECORDS =
+      LocalTable.of(
+          RecordKind.HUB_CONFIRMATION,
+          PeerCodec.KEY,
+          new Codec<>(
+              (it, out) ->
+                  out.prefixed(it.instance)
+                      .prefixed(it.position)
+                      .varint(it.confirmed)
+                      .varint(it.checked)
+                      .varint(it.checkEnd),
+              in ->
+                  new HubRecord(
+                      in.prefixed(), in.prefixed(), in.varint(), in.varint(), in.varint())));
 
   /** Returns the hubs that have a record. */
-  static List<PeerId> hubs(SyncRecords records) {
-    return records.keys(PREFIX).stream()
-        .map(key -> PeerId.parse(key.substring(PREFIX.length())))
-        .toList();
+  static List<PeerId> hubs(Database database) {
+    return database.read(it -> RECORDS.keys(it.local()));
   }
 
-  static HubRecord load(SyncRecords records, PeerId hub) {
-    var in = new ByteSource(records.get(PREFIX + hub).toArray());
-    return in.isAtEnd()
-        ? UNKNOWN
-        : new HubRecord(in.prefixed(), in.prefixed(), in.varint(), in.varint(), in.varint());
+  static HubRecord load(Database database, PeerId hub) {
+    return database.read(it -> RECORDS.get(it.local(), hub)).orElse(UNKNOWN);
   }
 
-  static void delete(SyncRecords records, PeerId hub) {
-    records.forgetPosition(hub);
-    Checkpoints.remove(records.database(), hub);
-    records.delete(PREFIX + hub);
+  static void delete(Database database, PeerId hub) {
+    new SyncRecords(database).forgetPosition(hub);
+    Checkpoints.remove(database, hub);
+    ConflictRetry.OWN.commit(database, it -> RECORDS.delete(it.local(), hub));
   }
 
-  void store(SyncRecords records, PeerId hub) {
-    var out = new ByteSink().prefixed(instance).prefixed(position).varint(confirmed);
-    Bytes value = Bytes.wrap(out.varint(checked).varint(checkEnd).toBytes());
-    if (!value.equals(records.get(PREFIX + hub))) {
-      records.put(PREFIX + hub, value);
+  void store(Database database, PeerId hub) {
+    if (!database.read(it -> RECORDS.get(it.local(), hub)).equals(Optional.of(this))) {
+      ConflictRetry.OWN.commit(database, it -> RECORDS.put(it.local(), hub, this));
     }
   }
 

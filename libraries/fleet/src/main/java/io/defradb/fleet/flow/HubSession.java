@@ -18,6 +18,7 @@ import io.defradb.replication.job.follow.FollowedCollection;
 import io.defradb.replication.job.follow.FollowerListener;
 import io.defradb.replication.job.follow.LogFollower;
 import io.defradb.replication.job.follow.PeerProblems;
+import io.defradb.replication.job.follow.SyncRecords;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.TaskScope;
 import io.defradb.schema.CollectionVersion;
@@ -259,14 +260,14 @@ final class HubSession implements FollowerListener {
    * has left the filter before the stored position in their logs.
    */
   private void resetOtherPositions() {
-    otherHubs().forEach(context.pushes().records::forgetPosition);
+    otherHubs().forEach(new SyncRecords(context.services().database())::forgetPosition);
   }
 
   @Override
   public List<PeerId> otherHubs() {
     return context.plan().get().linksAll()
         ? List.of()
-        : HubRecord.hubs(context.pushes().records).stream()
+        : HubRecord.hubs(context.services().database()).stream()
             .filter(other -> !other.equals(hub.id()))
             .toList();
   }

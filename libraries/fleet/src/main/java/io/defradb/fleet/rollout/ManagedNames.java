@@ -1,9 +1,11 @@
 package io.defradb.fleet.rollout;
 
-import io.defradb.db.LocalState;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.fleet.description.Definitions;
 import io.defradb.graphql.sdl.SdlReader;
-import io.defradb.multiformats.Bytes;
 import io.defradb.schema.change.TypeComparison;
 import java.util.List;
 import java.util.Set;
@@ -19,7 +21,8 @@ import java.util.stream.Stream;
  *     a later file without its types, and their writes must then not pass for local data
  */
 public record ManagedNames(Set<String> indexes, Set<String> views, Set<String> types) {
-  private static final byte[] KEY = {'o'};
+  private static final LocalValue<String> LINES =
+      LocalValue.of(RecordKind.FLEET_STATE, 'o', Codec.UTF8);
 
   /** Returns the names after a further description. */
   ManagedNames next(Definitions definitions) {
@@ -39,8 +42,7 @@ public record ManagedNames(Set<String> indexes, Set<String> views, Set<String> t
 
   /** Returns the stored names; none before the first description. */
   public static ManagedNames read(LocalState local) {
-    byte[] stored = local.get(LocalState.Space.FLEET, KEY);
-    List<String> lines = stored == null ? List.of() : Bytes.wrap(stored).toUtf8().lines().toList();
+    List<String> lines = LINES.get(local).orElse("").lines().toList();
     return new ManagedNames(after("index ", lines), after("view ", lines), after("type ", lines));
   }
 
@@ -52,7 +54,7 @@ public record ManagedNames(Set<String> indexes, Set<String> views, Set<String> t
                 types.stream().map(it -> "type " + it))
             .flatMap(each -> each)
             .collect(Collectors.joining("\n"));
-    local.put(LocalState.Space.FLEET, KEY, Bytes.utf8(lines).toArray());
+    LINES.set(local, lines);
   }
 
   private static Set<String> after(String prefix, List<String> lines) {

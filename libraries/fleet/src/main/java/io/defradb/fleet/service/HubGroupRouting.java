@@ -2,10 +2,11 @@ package io.defradb.fleet.service;
 
 import io.defradb.db.Catalog;
 import io.defradb.db.GroupRouting;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.DocumentFilter;
-import io.defradb.db.log.ByteSink;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.Value;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -25,6 +26,10 @@ import java.util.stream.Collectors;
 
 /** The rules of a hub's group, by one description and the devices that have joined at one time. */
 final class HubGroupRouting implements GroupRouting {
+  /** The sinks whose topics also reach the other groups. */
+  static final LocalTable<String, Boolean> ROUTING_SINKS =
+      LocalTable.of(RecordKind.ROUTING_SINK, Codec.TEXT, Codec.EMPTY);
+
   private final Description description;
   private final Scopes scopes;
   private final List<GroupFlows.Device> joined;
@@ -41,11 +46,6 @@ final class HubGroupRouting implements GroupRouting {
 
   boolean isFor(Description other, List<GroupFlows.Device> devices) {
     return description.equals(other) && joined.equals(devices);
-  }
-
-  /** Returns the key of the record that marks a sink whose topic also reaches the other groups. */
-  static byte[] sinkKey(String sink) {
-    return new ByteSink().octet('G').text(sink).toBytes();
   }
 
   GroupFlows.Filters down(String collection) {
@@ -75,9 +75,7 @@ final class HubGroupRouting implements GroupRouting {
   @Override
   public Predicate<Map<String, Value>> forOthers(
       Transaction transaction, String sink, CollectionVersion collection) {
-    if (transaction.local().get(LocalState.Space.ACCOUNT, sinkKey(sink)) == null) {
-      transaction.local().put(LocalState.Space.ACCOUNT, sinkKey(sink), new byte[0]);
-    }
+    ROUTING_SINKS.putIfChanged(transaction.local(), sink, true);
     Predicate<Function<String, Value>> test = forOthers(transaction.catalog(), collection);
     Set<String> needed =
         partitionFields(

@@ -3,14 +3,14 @@ package io.defradb.fleet.service;
 import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.account.Reason;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
@@ -41,7 +41,8 @@ import org.jspecify.annotations.Nullable;
  * exchange no documents, so such a write never arrives. Only one thread at a time may update it.
  */
 final class OtherGroupWrites {
-  private static final byte[] POSITION = {'g'};
+  private static final LocalValue<Long> POSITION =
+      LocalValue.of(RecordKind.GROUP_POSITION, Codec.VARINT);
   private static final int BATCHES_MAX = 20;
 
   private final Database database;
@@ -111,7 +112,7 @@ final class OtherGroupWrites {
             for (AccountEntry entry : entries) {
               new AccountStore(it).replace(Reason.OTHER_GROUP, entry.collection(), 0, List.of());
             }
-            it.local().delete(Space.ACCOUNT, POSITION);
+            POSITION.delete(it.local());
           });
     }
   }
@@ -135,8 +136,7 @@ final class OtherGroupWrites {
     Map<String, List<DocId>> found = new HashMap<>();
     LogBatch batch;
     try (Transaction transaction = database.begin(true)) {
-      byte[] stored = transaction.local().get(Space.ACCOUNT, POSITION);
-      batch = LogBatch.read(transaction, stored == null ? 0 : new ByteSource(stored).varint());
+      batch = LogBatch.read(transaction, POSITION.get(transaction.local()).orElse(0L));
       names.forEach(
           name ->
               found.put(
@@ -151,8 +151,7 @@ final class OtherGroupWrites {
           it -> {
             found.forEach(
                 (name, docIds) -> new AccountStore(it).add(Reason.OTHER_GROUP, name, docIds));
-            it.local()
-                .put(Space.ACCOUNT, POSITION, new ByteSink().varint(batch.lastSeq()).toBytes());
+            POSITION.set(it.local(), batch.lastSeq());
           });
     }
     return batch.isFull();
@@ -189,6 +188,6 @@ final class OtherGroupWrites {
   /** Returns whether the other groups get a write from their own sinks. */
   private static boolean isRouted(Transaction transaction, LogEntry entry) {
     return entry.origin() instanceof Origin.Ingest ingest
-        && transaction.local().get(Space.ACCOUNT, HubGroupRouting.sinkKey(ingest.sink())) != null;
+        && HubGroupRouting.ROUTING_SINKS.contains(transaction.local(), ingest.sink());
   }
 }

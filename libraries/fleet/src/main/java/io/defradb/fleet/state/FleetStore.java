@@ -2,19 +2,21 @@ package io.defradb.fleet.state;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.signed.SignedRecord;
 import io.defradb.multiformats.Bytes;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,36 +24,36 @@ import org.jspecify.annotations.Nullable;
 public record FleetStore(Database database) {
   /** A kind of entry; its letter begins the key. */
   public enum Table {
-    CHARTER('c'),
-    DESCRIPTION('d'),
-    CERTIFICATE('s'),
-    REVOCATION('r'),
-    ASSIGNMENT('g'),
-    TOKEN('k'),
-    LAST_FILE('f'),
-    DISPLACEMENT('x'),
-    APPLIED('a'),
-    RETENTION('t'),
-    MEMBER('m'),
-    HISTORY('h'),
-    DEPARTURE('l'),
-    EXAMINED('e'),
-    MARK('n'),
-    SUPPLIED('u'),
-    RESTORED('b'),
-    INVITATION('i');
+    CHARTER(RecordKind.FLEET_CHARTER, 'c'),
+    DESCRIPTION(RecordKind.FLEET_DESCRIPTION, 'd'),
+    CERTIFICATE(RecordKind.FLEET_SIGNED, 's'),
+    REVOCATION(RecordKind.FLEET_SIGNED, 'r'),
+    ASSIGNMENT(RecordKind.FLEET_SIGNED, 'g'),
+    TOKEN(RecordKind.FLEET_STATE, 'k'),
+    LAST_FILE(RecordKind.FLEET_STATE, 'f'),
+    DISPLACEMENT(RecordKind.FLEET_STATE, 'x'),
+    APPLIED(RecordKind.FLEET_STATE, 'a'),
+    RETENTION(RecordKind.FLEET_STATE, 't'),
+    MEMBER(RecordKind.FLEET_MEMBER, 'm'),
+    HISTORY(RecordKind.FLEET_MEMBER, 'h'),
+    DEPARTURE(RecordKind.FLEET_STATE, 'l'),
+    EXAMINED(RecordKind.FLEET_SIGNED, 'e'),
+    MARK(RecordKind.FLEET_STATE, 'n'),
+    SUPPLIED(RecordKind.FLEET_STATE, 'u'),
+    RESTORED(RecordKind.FLEET_STATE, 'b'),
+    INVITATION(RecordKind.FLEET_INVITATION, 'i');
 
+    private final RecordKind kind;
     private final char letter;
 
-    Table(char letter) {
+    Table(RecordKind kind, char letter) {
+      this.kind = kind;
       this.letter = letter;
     }
 
-    private byte[] key(Bytes name) {
-      return ByteBuffer.allocate(1 + name.length())
-          .put((byte) letter)
-          .put(name.unsafeArray())
-          .array();
+    /** Returns the encoded entries by their names. */
+    private LocalTable<Bytes, Bytes> entries() {
+      return LocalTable.of(kind, letter, Codec.BYTES, Codec.BYTES);
     }
   }
 
@@ -84,12 +86,10 @@ public record FleetStore(Database database) {
               Table.EXAMINED,
               Table.INVITATION)) {
         Transaction listed = table == Table.INVITATION ? own : later;
-        for (LocalState.Entry entry :
-            listed.local().list(LocalState.Space.FLEET, table.key(Bytes.EMPTY))) {
-          byte[] key = entry.key();
-          byte[] value = later.local().get(LocalState.Space.FLEET, key);
-          if (!Arrays.equals(value, own.local().get(LocalState.Space.FLEET, key))) {
-            changes.add(changeOf(table, key, value));
+        for (Bytes name : table.entries().keys(listed.local())) {
+          Optional<Bytes> value = table.entries().get(later.local(), name);
+          if (!value.equals(table.entries().get(own.local(), name))) {
+            changes.add(new Change(table, name, value.map(Fields::decode).orElse(null)));
           }
         }
       }
@@ -110,20 +110,14 @@ public record FleetStore(Database database) {
     try (Transaction own = database.begin(true);
         Transaction known = other.database.begin(true)) {
       for (Table table : List.of(Table.REVOCATION, Table.MEMBER, Table.HISTORY)) {
-        known.local().list(LocalState.Space.FLEET, table.key(Bytes.EMPTY)).stream()
-            .filter(entry -> own.local().get(LocalState.Space.FLEET, entry.key()) == null)
-            .forEach(entry -> changes.add(changeOf(table, entry.key(), entry.value())));
+        table.entries().all(known.local()).entrySet().stream()
+            .filter(it -> !table.entries().contains(own.local(), it.getKey()))
+            .forEach(
+                it -> changes.add(new Change(table, it.getKey(), Fields.decode(it.getValue()))));
       }
     }
     write(changes);
     return !changes.isEmpty();
-  }
-
-  private static Change changeOf(Table table, byte[] storedKey, byte @Nullable [] value) {
-    return new Change(
-        table,
-        Bytes.wrap(storedKey).slice(1, storedKey.length),
-        value == null ? null : Fields.decode(Bytes.wrap(value)));
   }
 
   private List<Bytes> fleetIds() {
@@ -135,9 +129,7 @@ public record FleetStore(Database database) {
   /** Returns all entries of a table. */
   public List<Fields> list(Table table) {
     try (Transaction transaction = database.begin(true)) {
-      return transaction.local().list(LocalState.Space.FLEET, table.key(Bytes.EMPTY)).stream()
-          .map(entry -> Fields.decode(Bytes.wrap(entry.value())))
-          .toList();
+      return table.entries().values(transaction.local()).stream().map(Fields::decode).toList();
     }
   }
 
@@ -182,25 +174,21 @@ public record FleetStore(Database database) {
     List<Change> changes = new ArrayList<>();
     try (Transaction transaction = database.begin(true)) {
       for (Table table : tables) {
-        transaction
-            .local()
-            .list(LocalState.Space.FLEET, table.key(Bytes.EMPTY))
-            .forEach(
-                entry ->
-                    changes.add(
-                        new Change(
-                            table, Bytes.wrap(entry.key()).slice(1, entry.key().length), null)));
+        table
+            .entries()
+            .keys(transaction.local())
+            .forEach(name -> changes.add(new Change(table, name, null)));
       }
     }
     return changes;
   }
 
   private static void write(LocalState local, Change change) {
-    byte[] key = change.table.key(change.name);
+
     if (change.value == null) {
-      local.delete(LocalState.Space.FLEET, key);
+      change.table.entries().delete(local, change.name);
     } else {
-      local.put(LocalState.Space.FLEET, key, change.value.encode().unsafeArray());
+      change.table.entries().put(local, change.name, change.value.encode());
     }
   }
 }

@@ -1,11 +1,16 @@
 package io.defradb.query.operator;
 
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
+import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
-import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Iterator;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,57 +22,50 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class MaterializedViewRows {
-  private static final int PAGE_KEY_BYTES = Integer.BYTES + Long.BYTES - 1;
+  private static final GroupedTable<Integer, Long, Bytes> ROWS =
+      GroupedTable.byCollection(RecordKind.VIEW_ROW, Codec.U64, Codec.BYTES);
   private static final int PAGE_ROWS = 256;
 
   private final Transaction transaction;
   private final LocalState local;
-  private final int shortId;
+  private final LocalTable<Long, Bytes> table;
 
   MaterializedViewRows(Transaction transaction, CollectionVersion view) {
     this.transaction = transaction;
     this.local = transaction.local();
-    this.shortId = transaction.catalog().shortId(view.collectionId());
+    this.table = ROWS.of(transaction.catalog().shortId(view.collectionId()));
   }
 
   void put(long row, byte[] json) {
     transaction.limitMemory();
-    local.put(LocalState.Space.VIEW_ROW, key(row), json);
+    table.put(local, row, Bytes.wrap(json));
   }
 
   /** Deletes all rows from number {@code first} on. */
   void deleteFrom(long first) {
     long row = first;
-    while (local.get(LocalState.Space.VIEW_ROW, key(row)) != null) {
+    while (table.contains(local, row)) {
       transaction.limitMemory();
-      local.delete(LocalState.Space.VIEW_ROW, key(row));
+      table.delete(local, row);
       row++;
     }
   }
 
-  private byte[] key(long row) {
-    return ByteBuffer.allocate(Integer.BYTES + Long.BYTES).putInt(shortId).putLong(row).array();
-  }
-
-  private List<LocalState.Entry> page(long number) {
-    byte[] prefix = new byte[PAGE_KEY_BYTES];
-    System.arraycopy(key(number * PAGE_ROWS), 0, prefix, 0, PAGE_KEY_BYTES);
-    return local.list(LocalState.Space.VIEW_ROW, prefix);
-  }
-
   /** Reads all rows in order. Not thread-safe. */
   final class Walk {
-    private long nextPage;
-    private Iterator<LocalState.Entry> rows = List.<LocalState.Entry>of().iterator();
+    private long nextRow;
+    private Iterator<Bytes> rows = Collections.emptyIterator();
     private boolean isLastPage;
 
     byte @Nullable [] next() {
       if (!rows.hasNext() && !isLastPage) {
-        List<LocalState.Entry> page = page(nextPage++);
+        Collection<Bytes> page =
+            table.page(local, nextRow == 0 ? null : nextRow - 1, PAGE_ROWS).values();
+        nextRow += page.size();
         isLastPage = page.size() < PAGE_ROWS;
         rows = page.iterator();
       }
-      return rows.hasNext() ? rows.next().value() : null;
+      return rows.hasNext() ? rows.next().unsafeArray() : null;
     }
   }
 }

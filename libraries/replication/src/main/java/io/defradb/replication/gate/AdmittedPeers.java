@@ -1,14 +1,16 @@
 package io.defradb.replication.gate;
 
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
+import io.defradb.db.local.Space;
 import io.defradb.db.log.Origin;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -22,14 +24,20 @@ import java.util.function.Supplier;
  * first admission on, the node exchanges documents only within this list. Thread-safe.
  */
 public final class AdmittedPeers {
-  private static final int PEERS_MAX = 10_000;
+  private static final int PEERS_MAX = RecordKind.ADMITTED_PEER.max();
 
   /**
    * The record that closes the node. It outlasts the peers, so that no revocation opens the node.
    */
-  private static final byte[] CLOSED = {'c'};
+  private static final LocalValue<Boolean> CLOSED =
+      LocalValue.of(RecordKind.ADMISSION, Codec.EMPTY);
 
-  private static final String PEER = "p";
+  private static final LocalTable<String, Set<String>> ADMITTED =
+      LocalTable.of(
+          RecordKind.ADMITTED_PEER,
+          Codec.UTF8,
+          Codec.UTF8.map(
+              it -> Set.of(it.split(",", -1)), it -> String.join(",", new TreeSet<>(it))));
 
   private final Database database;
   private final Supplier<PeerRules> otherwise;
@@ -41,16 +49,8 @@ public final class AdmittedPeers {
   public AdmittedPeers(Database database, Supplier<PeerRules> otherwise) {
     this.database = database;
     this.otherwise = otherwise;
-    for (LocalState.Entry entry :
-        database.read(it -> it.local().list(Space.ADMITTED, new byte[0]))) {
-      isClosed = true;
-      String key = Bytes.wrap(entry.key()).toUtf8();
-      if (key.startsWith(PEER)) {
-        peers.put(
-            key.substring(PEER.length()),
-            Set.of(Bytes.wrap(entry.value()).toUtf8().split(",", -1)));
-      }
-    }
+    peers.putAll(database.read(it -> ADMITTED.all(it.local())));
+    isClosed = database.read(it -> Space.ADMITTED.exists(it.local()));
   }
 
   /** Returns the rules that apply now. */
@@ -82,14 +82,9 @@ public final class AdmittedPeers {
     close();
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
       if (collections.isEmpty()) {
-        transaction.local().delete(Space.ADMITTED, key(id));
+        ADMITTED.delete(transaction.local(), id);
       } else {
-        transaction
-            .local()
-            .put(
-                Space.ADMITTED,
-                key(id),
-                Bytes.utf8(String.join(",", new TreeSet<>(collections))).toArray());
+        ADMITTED.put(transaction.local(), id, collections);
       }
       transaction.commit();
     }
@@ -103,7 +98,7 @@ public final class AdmittedPeers {
           ErrorCode.UNSUPPORTED, "a member of a fleet admits only the members of its fleet");
     }
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
-      transaction.local().put(Space.ADMITTED, CLOSED, new byte[0]);
+      CLOSED.set(transaction.local(), true);
       transaction.commit();
     }
     isClosed = true;
@@ -112,8 +107,8 @@ public final class AdmittedPeers {
   /** Deletes the list, so that every peer can exchange documents again. */
   public synchronized void open() {
     try (Transaction transaction = database.begin(Origin.LOCAL)) {
-      transaction.local().delete(Space.ADMITTED, CLOSED);
-      peers.keySet().forEach(id -> transaction.local().delete(Space.ADMITTED, key(id)));
+      CLOSED.delete(transaction.local());
+      ADMITTED.clear(transaction.local());
       transaction.commit();
     }
     isClosed = false;
@@ -122,9 +117,5 @@ public final class AdmittedPeers {
 
   Set<String> collectionsOf(PeerId peer) {
     return peers.getOrDefault(peer.toString(), Set.of());
-  }
-
-  private static byte[] key(String id) {
-    return Bytes.utf8(PEER + id).toArray();
   }
 }

@@ -1,15 +1,16 @@
 package io.defradb.replication.gate;
 
 import io.defradb.acp.DocumentRights;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.replication.DocumentSources;
 import io.defradb.schema.CollectionVersion;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,22 +23,26 @@ import java.util.Optional;
  */
 public record ProposedRights(
     Transaction transaction, PeerId peer, CollectionVersion collection, DocId docId) {
+  private static final GroupedTable<List<String>, DocId, DocumentRights> PROPOSALS =
+      GroupedTable.of(
+          RecordKind.PROPOSED_RIGHTS,
+          Codec.NAMES,
+          Codec.DOC_ID,
+          new Codec<>((it, out) -> RightsEntry.write(out, it), RightsEntry::read));
+
   /** Returns the stored proposal. */
   public Optional<DocumentRights> find() {
-    return Optional.ofNullable(transaction.local().get(Space.RIGHTS, key()))
-        .map(stored -> RightsEntry.read(new ByteSource(stored)));
+    return proposals().get(transaction.local(), docId);
   }
 
   /** Stores the proposal until the document arrives. */
   void put(DocumentRights rights) {
-    var out = new ByteSink();
-    RightsEntry.write(out, rights);
-    transaction.local().put(Space.RIGHTS, key(), out.toBytes());
+    proposals().put(transaction.local(), docId, rights);
   }
 
   /** Applies the rights, and records the document's sources. */
   void accept(DocumentRights rights, boolean isPeerSource) {
-    transaction.local().delete(Space.RIGHTS, key());
+    proposals().delete(transaction.local(), docId);
     transaction.rights().put(collection, docId, rights, false);
     String id = collection.collectionId();
     if (isPeerSource) {
@@ -49,7 +54,7 @@ public record ProposedRights(
     DocumentSources.add(transaction.local(), rights.creator(), id, docId, false);
   }
 
-  private byte[] key() {
-    return Bytes.utf8("w" + peer + '\0' + collection.collectionId() + '\0' + docId).toArray();
+  private LocalTable<DocId, DocumentRights> proposals() {
+    return PROPOSALS.of(List.of(peer.toString(), collection.collectionId()));
   }
 }

@@ -16,8 +16,10 @@ import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.acp.StaffPolicy;
 import io.defradb.db.DocumentWriter;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.policy.RetentionPolicy;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -239,7 +242,18 @@ class FieldReplicationTest {
 
   private static int countKeyEntries(SimulatedNode node) {
     try (Transaction transaction = node.replica().database().begin(true)) {
-      return transaction.local().count(LocalState.Space.FIELD_KEY, new byte[0]);
+      return Stream.of('k', 'm', 't')
+          .mapToInt(
+              letter ->
+                  transaction.catalog().active().stream()
+                      .mapToInt(
+                          it ->
+                              GroupedTable.byCollection(
+                                      RecordKind.FIELD_KEY, letter, Codec.BYTES, Codec.BYTES)
+                                  .of(transaction.catalog().shortId(it.collectionId()))
+                                  .count(transaction.local()))
+                      .sum())
+          .sum();
     }
   }
 

@@ -8,6 +8,7 @@ import io.defradb.crypto.PrivateKey;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
+import io.defradb.db.local.LocalRecordRules;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PolicyMerges;
 import io.defradb.db.merge.Replica;
@@ -480,6 +481,7 @@ public class SimulatedNode {
     new Verifier(findings::add, 0).checkContent(replica().storeDatabase());
     findings.removeIf(isExpected);
     assertThat(findings).as("damage of %s", name).isEmpty();
+    LocalRecordRules.check(replica().database());
   }
 
   /** Returns whether all targets of its replicators have received everything. */

@@ -31,7 +31,7 @@ class PeerGateTest {
           "io.defradb.db.erasure.Erasures",
           "io.defradb.db.merge.MergeQueue",
           "io.defradb.db.feed.Feed",
-          "io.defradb.db.LocalState",
+          "io.defradb.db.local.LocalState",
           "io.defradb.db.CommitReader",
           "io.defradb.storage.KeyValueStore",
           REPLICATION + "gate.Gate",

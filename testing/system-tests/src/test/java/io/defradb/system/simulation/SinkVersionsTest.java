@@ -4,13 +4,15 @@ import static org.apache.kafka.connect.data.Schema.INT32_SCHEMA;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.BeforeEach;
@@ -363,11 +365,17 @@ class SinkVersionsTest extends SharedNode {
 
   /** Returns the types of the stored entries about the versions of a collection's rows. */
   private static List<Character> versionEntries(int shortId) {
-    byte[] prefix = ByteBuffer.allocate(Integer.BYTES).putInt(shortId).array();
+
     try (Transaction transaction = node.engine().database().begin(true)) {
-      return transaction.local().list(Space.INGEST_SOURCE, prefix).stream()
-          .map(entry -> (char) entry.key()[Integer.BYTES])
-          .filter(type -> "frvw".indexOf(type) >= 0)
+      return Stream.of('f', 'r', 'v', 'w')
+          .flatMap(
+              letter ->
+                  GroupedTable.byCollection(
+                          RecordKind.SINK_VERSION, letter, Codec.BYTES, Codec.BYTES)
+                      .of(shortId)
+                      .keys(transaction.local())
+                      .stream()
+                      .map(key -> letter))
           .toList();
     }
   }

@@ -1,12 +1,15 @@
 package io.defradb.db.retention.marker;
 
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.OverlayLocalState;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.DigestMask;
@@ -29,6 +32,7 @@ public final class DocumentMarkers {
   static final int FINGERPRINT_BYTES = 16;
 
   private final Overlay overlay;
+  private final LocalState local;
   private final String collectionId;
   private final int shortId;
   private final DocId docId;
@@ -36,6 +40,7 @@ public final class DocumentMarkers {
 
   DocumentMarkers(Overlay overlay, String collectionId, int shortId, DocId docId) {
     this.overlay = overlay;
+    this.local = new OverlayLocalState(overlay);
     this.collectionId = collectionId;
     this.shortId = shortId;
     this.docId = docId;
@@ -47,7 +52,7 @@ public final class DocumentMarkers {
   }
 
   public boolean isErased() {
-    return overlay.get(ColumnFamilies.LOCAL, Markers.erasedKey(collectionId, docId)) != null;
+    return Markers.ERASED.contains(local, collectionId + docId.text());
   }
 
   /** Throws DOCUMENT_ERASED or DOCUMENT_EVICTED unless the document may be created. */
@@ -98,7 +103,7 @@ public final class DocumentMarkers {
   }
 
   public void put(HistoryCut cut) {
-    overlay.put(ColumnFamilies.LOCAL, Markers.cutKey(shortId, uuid), cut.encode());
+    Markers.CUTS.of(shortId).put(local, Bytes.wrap(uuid), cut);
   }
 
   public void put(MarkerIndex index, long number) {
@@ -114,13 +119,12 @@ public final class DocumentMarkers {
   }
 
   public @Nullable HistoryCut cut() {
-    byte[] stored = overlay.get(ColumnFamilies.LOCAL, Markers.cutKey(shortId, uuid));
-    return stored == null ? null : HistoryCut.decode(stored);
+    return Markers.CUTS.of(shortId).get(local, Bytes.wrap(uuid)).orElse(null);
   }
 
   /** Deletes the cut, but not its fingerprints. */
   public void deleteCut() {
-    overlay.delete(ColumnFamilies.LOCAL, Markers.cutKey(shortId, uuid));
+    Markers.CUTS.of(shortId).delete(local, Bytes.wrap(uuid));
   }
 
   /** Returns the value of a promise or handover, or {@link #NONE}. */

@@ -2,15 +2,18 @@ package io.defradb.db.retention.marker;
 
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.keys.DocumentKey;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.OverlayLocalState;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.overlay.Overlay;
 import io.defradb.document.DocId;
+import io.defradb.multiformats.Bytes;
 import io.defradb.storage.Cursor;
 import io.defradb.storage.DigestMask;
 import io.defradb.storage.KeyRange;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
@@ -21,17 +24,27 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives a transaction access to the markers of documents. Not thread-safe. */
 public final class Markers {
-  /** The space of cuts in the column family {@code local}. */
-  public static final int CUT_SPACE = 18;
+  /** By the collection ID and the DocID, without a separator. */
+  public static final LocalTable<String, Instant> ERASED =
+      LocalTable.of(
+          RecordKind.ERASED_DOCUMENT,
+          Codec.UTF8,
+          Codec.VARINT.map(Instant::ofEpochMilli, Instant::toEpochMilli));
 
-  /** The space of erased documents in the column family {@code local}. */
-  public static final int ERASED_SPACE = 19;
+  /** By the UUID of the document. */
+  static final GroupedTable<Integer, Bytes, HistoryCut> CUTS =
+      GroupedTable.byCollection(
+          RecordKind.HISTORY_CUT,
+          Codec.BYTES,
+          Codec.ofBytes(HistoryCut::encode, HistoryCut::decode));
 
   private final Overlay overlay;
+  private final LocalState local;
   private final ToIntFunction<String> shortIds;
 
   public Markers(Overlay overlay, ToIntFunction<String> shortIds) {
     this.overlay = overlay;
+    this.local = new OverlayLocalState(overlay);
     this.shortIds = shortIds;
   }
 
@@ -45,7 +58,7 @@ public final class Markers {
     int shortId = shortIds.applyAsInt(collectionId);
     overlay.expectEmpty(ColumnFamilies.INDEX, MarkerIndex.PROMISE.range(shortId));
     overlay.expectEmpty(ColumnFamilies.INDEX, MarkerIndex.HANDOVER.range(shortId));
-    overlay.expectEmpty(ColumnFamilies.LOCAL, KeyRange.prefix(cutKey(shortId, new byte[0])));
+    overlay.expectEmpty(ColumnFamilies.LOCAL, CUTS.of(shortId).range());
   }
 
   /** Prepares to create many documents. Most collections have no erased or evicted documents. */
@@ -53,43 +66,22 @@ public final class Markers {
     overlay.expectEmpty(
         ColumnFamilies.INDEX, MarkerIndex.EVICTION.range(shortIds.applyAsInt(collectionId)));
     overlay.expectEmpty(
-        ColumnFamilies.LOCAL, KeyRange.prefix(erasedKey(collectionId, new DocId(""))));
+        ColumnFamilies.LOCAL, ERASED.startingWith(Codec.UTF8, collectionId).range());
   }
 
   /** Returns when a document was erased, also if this node lacks its collection. */
   public Optional<Instant> erasedAt(String collectionId, DocId docId) {
-    return Optional.ofNullable(overlay.get(ColumnFamilies.LOCAL, erasedKey(collectionId, docId)))
-        .map(stored -> Instant.ofEpochMilli(new ByteSource(stored).varint()));
+    return ERASED.get(local, collectionId + docId.text());
   }
 
   /** Marks a document as erased. The marker outlives its collection. */
   public void putErased(String collectionId, DocId docId, Instant time) {
-    overlay.put(
-        ColumnFamilies.LOCAL,
-        erasedKey(collectionId, docId),
-        new ByteSink().varint(time.toEpochMilli()).toBytes());
-  }
-
-  static byte[] erasedKey(String collectionId, DocId docId) {
-    return ((char) ERASED_SPACE + collectionId + docId.text()).getBytes(StandardCharsets.UTF_8);
-  }
-
-  static byte[] cutKey(int shortId, byte[] uuid) {
-    return ByteBuffer.allocate(1 + Integer.BYTES + uuid.length)
-        .put((byte) CUT_SPACE)
-        .putInt(shortId)
-        .put(uuid)
-        .array();
+    ERASED.put(local, collectionId + docId.text(), time);
   }
 
   /** Returns whether the history of any document of a collection is cut. */
   public boolean hasCuts(String collectionId) {
-    try (Cursor cuts =
-        overlay.cursor(
-            ColumnFamilies.LOCAL,
-            KeyRange.prefix(cutKey(shortIds.applyAsInt(collectionId), new byte[0])))) {
-      return cuts.next();
-    }
+    return !CUTS.of(shortIds.applyAsInt(collectionId)).isEmpty(local);
   }
 
   /** Returns whether a collection has evicted documents that other nodes keep. */

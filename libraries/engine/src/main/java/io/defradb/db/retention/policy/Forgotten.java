@@ -5,6 +5,7 @@ import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -110,6 +111,31 @@ public final class Forgotten {
   /** Returns whether markers of keys have expired, so that a key may be created a second time. */
   public boolean hasExpiredKeys() {
     return collection.identity().hasKey() && records.hasLastingExpired();
+  }
+
+  /** Returns the epoch second up to which the lasting markers have expired; 0 if none has. */
+  public long untilLasting() {
+    return records.get(Figure.LASTING_EXPIRED_UNTIL);
+  }
+
+  /** Returns a number that grows with each transaction of a truncation. */
+  public long truncationSteps() {
+    return records.get(Figure.TRUNCATION_STEPS);
+  }
+
+  /** Returns when documents or commits were last removed; empty if no such time is recorded. */
+  public Optional<Instant> lastRemoval() {
+    return Optional.of(records.time(Figure.REMOVED_AT)).filter(Instant.EPOCH::isBefore);
+  }
+
+  /** Returns the epoch second since which the keepers show this node other documents; 0 = never. */
+  public long readableSince() {
+    return records.get(Figure.READABLE_SINCE);
+  }
+
+  /** Returns whether a document was evicted that only some of the keepers had confirmed. */
+  public boolean hasReliedOnSomeKeepers() {
+    return records.get(Figure.FEWEST_COPIES) > 0;
   }
 
   /** Returns whether documents were ever evicted after a confirmation. */

@@ -12,19 +12,16 @@ import org.jspecify.annotations.Nullable;
 final class PolicyCodec {
   private PolicyCodec() {}
 
-  static byte[] encode(RetentionPolicy policy) {
-    var out =
-        new ByteSink()
-            .varint(stored(policy.evictAfter()))
-            .text(policy.filter())
-            .varint(policy.maxBytes())
-            .varint(policy.keepCommits())
-            .varint(stored(policy.keepFor()))
-            .varint(policy.keepers().size());
+  static void write(RetentionPolicy policy, ByteSink out) {
+    out.varint(stored(policy.evictAfter()))
+        .text(policy.filter())
+        .varint(policy.maxBytes())
+        .varint(policy.keepCommits())
+        .varint(stored(policy.keepFor()))
+        .varint(policy.keepers().size());
     policy.keepers().forEach(out::text);
     out.varint(policy.confirmations()).text(policy.connector()).varint(policy.options().size());
     policy.options().forEach(option -> out.octet(option.ordinal()));
-    return out.toBytes();
   }
 
   static RetentionPolicy read(ByteSource in) {

@@ -1,15 +1,16 @@
 package io.defradb.db.retention.policy;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
-import io.defradb.db.log.ByteSink;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.policy.RetentionPolicy;
+import io.defradb.multiformats.Bytes;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.WriteBatch;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.HashSet;
@@ -26,16 +27,31 @@ import org.jspecify.annotations.Nullable;
  * the collection.
  */
 public final class RetentionRecords {
-  private static final char POLICY = 'p';
-  private static final char KEEPERS = 'k';
-  private static final char VOID = 'a';
-  private static final char FAILED_KEEPERS = 'x';
-  private static final char AWAITED = 'n';
-  private static final char READABLE = 'r';
-  private static final char KEEPER_MARK = 'c';
-  private static final char PROMISES = 'm';
-  private static final char HUB_EXPIRY = 'e';
-  private static final char WITNESSES = 's';
+  private static final Codec<Integer> SHORT_ID =
+      Codec.VARINT.map(Long::intValue, Integer::longValue);
+  private static final LocalTable<Integer, RetentionPolicy> POLICY =
+      LocalTable.of(
+          RecordKind.RETENTION_POLICY,
+          SHORT_ID,
+          new Codec<>(PolicyCodec::write, PolicyCodec::read));
+  private static final LocalTable<Integer, List<String>> KEEPERS = state('k', Codec.TEXTS);
+  private static final LocalTable<Integer, List<String>> FAILED_KEEPERS = state('x', Codec.TEXTS);
+  private static final LocalTable<Integer, String> AWAITED = state('n', Codec.TEXT);
+  private static final LocalTable<Integer, String> READABLE = state('r', Codec.TEXT);
+  private static final LocalTable<Integer, Boolean> KEEPER_MARK = state('c', Codec.EMPTY);
+  private static final LocalTable<Integer, Bytes> PROMISES = state('m', Codec.BYTES);
+  private static final LocalTable<Integer, HubExpiry> HUB_EXPIRY =
+      state('e', Codec.ofBytes(HubExpiry::encode, it -> new HubExpiry(new ByteSource(it))));
+  private static final LocalTable<Integer, List<Witness>> WITNESSES =
+      state('s', new Codec<>(Witness::write, Witness::read).list());
+
+  /** Why and how often the confirmations have become void. Release 0.2.0 stores only the cause. */
+  private static final LocalTable<Integer, Map.Entry<String, Long>> VOID =
+      state(
+          'a',
+          Codec.TEXT.and(
+              new Codec<>(Codec.VARINT.writer(), in -> in.isAtEnd() ? 1L : in.varint())));
+
   private static final int KEEPERS_MAX = 32;
 
   /** The stored numbers. */
@@ -87,6 +103,10 @@ public final class RetentionRecords {
     Figure(char tag) {
       this.tag = tag;
     }
+
+    private LocalTable<Integer, Long> table() {
+      return LocalTable.of(RecordKind.RETENTION_FIGURE, tag, SHORT_ID, Codec.VARINT);
+    }
   }
 
   private final LocalState local;
@@ -103,11 +123,16 @@ public final class RetentionRecords {
 
   /** Returns whether any collection has had a policy that was not removed. */
   public static boolean hasPolicies(LocalState local) {
-    return !local.list(Space.RETENTION, new byte[] {POLICY}, 1).isEmpty();
+    return !POLICY.isEmpty(local);
   }
 
   public @Nullable RetentionPolicy policy() {
-    return read(POLICY).map(PolicyCodec::read).orElse(null);
+    return POLICY.get(local, shortId).orElse(null);
+  }
+
+  /** Returns when the policy was last changed; the epoch if that is not recorded. */
+  public Instant policySetAt() {
+    return time(Figure.POLICY_SET_AT);
   }
 
   /** Returns whether a document that this node does not know can be one that it has changed. */
@@ -118,11 +143,11 @@ public final class RetentionRecords {
   /** Replaces the policy; {@code null} removes it. Its keepers join those of earlier policies. */
   public void setPolicy(@Nullable RetentionPolicy policy) {
     if (policy == null) {
-      local.delete(Space.RETENTION, key(POLICY));
+      POLICY.delete(local, shortId);
       return;
     }
     voidUnlessKept(currentKeepers(), policy.keepers());
-    local.put(Space.RETENTION, key(POLICY), PolicyCodec.encode(policy));
+    POLICY.put(local, shortId, policy);
     putKeepers(Stream.concat(policy.keepers().stream(), keepers().stream()).toList());
   }
 
@@ -135,9 +160,9 @@ public final class RetentionRecords {
     voidUnlessKept(keepers(), keepers);
     putKeepers(keepers);
     if (awaited.isEmpty()) {
-      local.delete(Space.RETENTION, key(AWAITED));
+      AWAITED.delete(local, shortId);
     } else {
-      local.put(Space.RETENTION, key(AWAITED), new ByteSink().text(awaited).toBytes());
+      AWAITED.put(local, shortId, awaited);
     }
   }
 
@@ -157,18 +182,20 @@ public final class RetentionRecords {
     if (readable().filter(before -> !before.equals(filter)).isPresent()) {
       set(Figure.READABLE_SINCE, epochSecond);
     }
-    local.put(Space.RETENTION, key(READABLE), new ByteSink().text(filter).toBytes());
+    READABLE.put(local, shortId, filter);
   }
 
   /** Returns the filter that {@link #setReadable} has recorded; empty outside a fleet. */
   public Optional<String> readable() {
-    return read(READABLE).map(ByteSource::text);
+    return READABLE.get(local, shortId);
   }
 
   private void putKeepers(List<String> keepers) {
     Set<String> ids = new HashSet<>();
-    putTexts(
-        KEEPERS, keepers.stream().filter(it -> ids.add(peerId(it))).limit(KEEPERS_MAX).toList());
+    KEEPERS.put(
+        local,
+        shortId,
+        keepers.stream().filter(it -> ids.add(peerId(it))).limit(KEEPERS_MAX).toList());
   }
 
   private void voidUnlessKept(List<String> before, List<String> after) {
@@ -192,7 +219,7 @@ public final class RetentionRecords {
 
   /** Returns whether a policy or a fleet has ever named the keepers, even if none is left. */
   public boolean hasHadKeepers() {
-    return read(KEEPERS).isPresent();
+    return KEEPERS.contains(local, shortId);
   }
 
   /** Returns the keepers of the policy, or without a policy those of the earlier ones. */
@@ -205,7 +232,7 @@ public final class RetentionRecords {
    * Returns why nothing is confirmed before a further keeper is named; empty if none is awaited.
    */
   public String awaitedKeeper() {
-    return read(AWAITED).map(ByteSource::text).orElse("");
+    return AWAITED.get(local, shortId).orElse("");
   }
 
   /**
@@ -219,8 +246,7 @@ public final class RetentionRecords {
   /** Records that the keepers must confirm the evicted documents again. */
   public void voidConfirmations(String cause) {
     add(Figure.VOID_PROMISES, 1);
-    local.put(
-        Space.RETENTION, key(VOID), new ByteSink().text(cause).varint(voidCount() + 1).toBytes());
+    VOID.put(local, shortId, Map.entry(cause, voidCount() + 1));
   }
 
   /** Returns the promises that hold for a policy. */
@@ -232,19 +258,21 @@ public final class RetentionRecords {
             idsWithout(policy.keepers(), List.of()).stream().sorted().toList().toString(),
             policy.connector(),
             policy.filter().isEmpty() ? "" : collection.versionId() + policy.filter());
-    return new Promises(basis, read(PROMISES).orElse(null));
+    return new Promises(
+        basis,
+        PROMISES.get(local, shortId).map(it -> new ByteSource(it.unsafeArray())).orElse(null));
   }
 
   public void setPromises(Promises promises) {
-    local.put(Space.RETENTION, key(PROMISES), promises.encode());
+    PROMISES.put(local, shortId, Bytes.wrap(promises.encode()));
   }
 
   public HubExpiry hubExpiry() {
-    return new HubExpiry(read(HUB_EXPIRY).orElse(null));
+    return HUB_EXPIRY.get(local, shortId).orElseGet(() -> new HubExpiry(null));
   }
 
   public void setHubExpiry(HubExpiry expiry) {
-    local.put(Space.RETENTION, key(HUB_EXPIRY), expiry.encode());
+    HUB_EXPIRY.put(local, shortId, expiry);
   }
 
   /** Replaces the witness of a keeper, unless an audit is to ask for it. */
@@ -254,9 +282,7 @@ public final class RetentionRecords {
         .flatMap(List::stream)
         .limit(KEEPERS_MAX)
         .forEach(it -> all.putIfAbsent(it.keeper(), it));
-    var out = new ByteSink().varint(all.size());
-    all.values().forEach(it -> it.write(out));
-    local.put(Space.RETENTION, key(WITNESSES), out.toBytes());
+    WITNESSES.put(local, shortId, List.copyOf(all.values()));
   }
 
   /** Returns the witnesses of the keepers that have lost documents, or were removed. */
@@ -266,7 +292,7 @@ public final class RetentionRecords {
   }
 
   private List<Witness> witnesses() {
-    return read(WITNESSES).map(in -> in.list(Witness::read)).orElse(List.of());
+    return WITNESSES.get(local, shortId).orElse(List.of());
   }
 
   /** Records an eviction by a policy. */
@@ -280,55 +306,42 @@ public final class RetentionRecords {
   /** Records the peer IDs of keepers that have lost documents, or were removed with them. */
   public void noteFailedKeepers(List<String> ids) {
     if (get(Figure.FEWEST_COPIES) > 0) {
-      putTexts(
-          FAILED_KEEPERS,
+      FAILED_KEEPERS.put(
+          local,
+          shortId,
           Stream.concat(texts(FAILED_KEEPERS).stream(), ids.stream()).distinct().toList());
     }
   }
 
   /** Records that an audit has asked for the witnesses of the failed keepers. */
   public void clearFailedKeepers() {
-    local.delete(Space.RETENTION, key(FAILED_KEEPERS));
+    FAILED_KEEPERS.delete(local, shortId);
   }
 
   /** Returns how often the confirmations have become void since the last audit. */
   public long voidCount() {
-    return read(VOID)
-        .map(
-            in -> {
-              in.text();
-              return in.isAtEnd() ? 1 : in.varint(); // release 0.2.0 stores only the cause
-            })
-        .orElse(0L);
+    return VOID.get(local, shortId).map(Map.Entry::getValue).orElse(0L);
   }
 
   /** Records that all evicted documents were examined. */
   public void endVoid() {
-    local.delete(Space.RETENTION, key(VOID));
-    local.delete(Space.RETENTION, key(Figure.MOVED_AT.tag));
+    VOID.delete(local, shortId);
+    Figure.MOVED_AT.table().delete(local, shortId);
   }
 
   /** Returns whether this node has confirmed documents to another node. */
   public boolean isKeeper() {
-    return read(KEEPER_MARK).isPresent();
+    return KEEPER_MARK.contains(local, shortId);
   }
 
   /** Returns the write that makes {@link #isKeeper} true. */
   public WriteBatch keeperMark() {
-    byte[] key = key(KEEPER_MARK);
-    return new WriteBatch()
-        .put(
-            ColumnFamilies.LOCAL,
-            ByteBuffer.allocate(1 + key.length)
-                .put((byte) Space.RETENTION.number())
-                .put(key)
-                .array(),
-            new byte[0]);
+    return new WriteBatch().put(ColumnFamilies.LOCAL, KEEPER_MARK.storedKey(shortId), new byte[0]);
   }
 
   /** Returns a number; 0 if it was never set. */
   public long get(Figure figure) {
-    return read(figure.tag).map(ByteSource::varint).orElse(0L);
+    return figure.table().get(local, shortId).orElse(0L);
   }
 
   /** Returns a figure in epoch microseconds; the epoch if it was never set. */
@@ -341,7 +354,7 @@ public final class RetentionRecords {
   }
 
   public void set(Figure figure, long value) {
-    local.put(Space.RETENTION, key(figure.tag), new ByteSink().varint(value).toBytes());
+    figure.table().put(local, shortId, value);
   }
 
   public void add(Figure figure, long amount) {
@@ -350,21 +363,11 @@ public final class RetentionRecords {
     }
   }
 
-  private List<String> texts(char tag) {
-    return read(tag).map(in -> in.list(ByteSource::text)).orElse(List.of());
+  private List<String> texts(LocalTable<Integer, List<String>> table) {
+    return table.get(local, shortId).orElse(List.of());
   }
 
-  private void putTexts(char tag, List<String> texts) {
-    var out = new ByteSink().varint(texts.size());
-    texts.forEach(out::text);
-    local.put(Space.RETENTION, key(tag), out.toBytes());
-  }
-
-  private Optional<ByteSource> read(char tag) {
-    return Optional.ofNullable(local.get(Space.RETENTION, key(tag))).map(ByteSource::new);
-  }
-
-  private byte[] key(char tag) {
-    return new ByteSink().octet(tag).varint(shortId).toBytes();
+  private static <V> LocalTable<Integer, V> state(char letter, Codec<V> values) {
+    return LocalTable.of(RecordKind.RETENTION_STATE, letter, SHORT_ID, values);
   }
 }

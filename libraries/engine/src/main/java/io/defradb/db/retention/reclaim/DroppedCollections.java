@@ -1,18 +1,19 @@
 package io.defradb.db.retention.reclaim;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedConsumer;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import java.util.Collections;
 import java.util.Map;
 
 /** Decides when the log entries of dropped collections can go. Not thread-safe. */
 final class DroppedCollections {
-  private static final byte[] KEY = {'d'};
+  private static final LocalValue<Long> SWEPT =
+      LocalValue.of(RecordKind.RECLAIM_PROGRESS, 'd', Codec.VARINT);
 
   /** The number of calls for which readers without a registration can still read the entries. */
   private static final int GRACE_CALLS = 5;
@@ -31,8 +32,7 @@ final class DroppedCollections {
     long last = drops.isEmpty() ? 0 : Collections.max(drops.values());
     graceCalls = last == lastDrop || lastDrop < 0 ? Math.max(0, graceCalls - 1) : GRACE_CALLS;
     lastDrop = last;
-    byte[] stored = last == 0 ? null : transaction.local().get(Space.RETENTION, KEY);
-    long swept = stored == null ? 0 : new ByteSource(stored).varint();
+    long swept = last == 0 ? 0 : SWEPT.get(transaction.local()).orElse(0L);
     if (graceCalls > 0 || last <= swept) {
       return 0;
     }
@@ -53,6 +53,6 @@ final class DroppedCollections {
   }
 
   static void setSwept(LocalState local, long seq) {
-    local.put(Space.RETENTION, KEY, new ByteSink().varint(seq).toBytes());
+    SWEPT.set(local, seq);
   }
 }

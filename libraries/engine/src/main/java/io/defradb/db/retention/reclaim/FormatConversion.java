@@ -1,7 +1,6 @@
 package io.defradb.db.retention.reclaim;
 
 import io.defradb.db.Catalog;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.location.FormerIndex;
@@ -79,7 +78,7 @@ final class FormatConversion {
     database.remove(
         removal -> {
           Transaction transaction = removal.transaction();
-          transaction.local().delete(Space.RETENTION, FramesStep.conversionKey());
+          FramesStep.CONVERSION.delete(transaction.local());
           locateGarbage(transaction);
           return true;
         });
@@ -109,7 +108,7 @@ final class FormatConversion {
 
   private boolean isPending() {
     try (Transaction transaction = database.begin(true)) {
-      return transaction.local().get(Space.RETENTION, FramesStep.conversionKey()) != null;
+      return FramesStep.CONVERSION.exists(transaction.local());
     }
   }
 

@@ -1,8 +1,9 @@
 package io.defradb.db.retention.reclaim;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.Frame;
 import io.defradb.db.log.FrameWriter;
 import io.defradb.db.log.LogKeys;
@@ -22,7 +23,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * formats into full frames. Their records and numbers stay the same. For one thread.
  */
 final class LogPacker {
-  private static final byte[] POSITION = {'j'};
+  private static final LocalValue<Long> POSITION =
+      LocalValue.of(RecordKind.RECLAIM_PROGRESS, 'j', Codec.U64);
 
   /** Fewer new entries are left for a later call. */
   private static final int ENTRIES_MIN = 256;
@@ -49,11 +51,6 @@ final class LogPacker {
     return hasMore.get();
   }
 
-  private static long position(LocalState local) {
-    byte[] stored = local.get(Space.RETENTION, POSITION);
-    return stored == null ? 0 : LogKeys.seq(stored);
-  }
-
   /** The work of one transaction. */
   private static final class Step {
     private final Inspection view;
@@ -70,7 +67,7 @@ final class LogPacker {
     /** The frames at the end of the log stay until they fill a frame. */
     boolean run() {
       Transaction transaction = view.transaction();
-      long start = position(transaction.local());
+      long start = POSITION.get(transaction.local()).orElse(0L);
       position = start;
       long bytes = 0;
       try (LogReader.Records log = transaction.log().records(start)) {
@@ -83,7 +80,7 @@ final class LogPacker {
         }
       }
       if (position > start) {
-        transaction.local().put(Space.RETENTION, POSITION, LogKeys.seq(position));
+        POSITION.set(transaction.local(), position);
       }
       if (garbage > 0) {
         Garbage.add(transaction.local(), garbage, touched);

@@ -1,12 +1,12 @@
 package io.defradb.db.retention.reclaim;
 
 import io.defradb.db.ConflictRetry;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.Reason;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.order.OrderMaintainer;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.removal.Garbage;
@@ -260,7 +260,7 @@ public final class Reclaimer {
 
   private void refreshViews() {
     try (Transaction transaction = database.begin(true)) {
-      if (transaction.local().list(Space.VIEW_ROW, new byte[0], 1).isEmpty()) {
+      if (!RecordKind.VIEW_ROW.exists(transaction.local())) {
         return;
       }
     }

@@ -4,9 +4,9 @@ import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.dag.SealedBlocks;
 import io.defradb.db.Catalog;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.keys.ColumnFamilies;
+import io.defradb.db.local.Space;
 import io.defradb.db.log.EncodedBlock;
 import io.defradb.db.log.LogRecord;
 import io.defradb.db.overlay.Overlay;
@@ -14,7 +14,6 @@ import io.defradb.db.secret.FieldKeys;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.storage.Cursor;
-import io.defradb.storage.KeyRange;
 
 /** Deletes the keys of secret fields together with their blocks. Not thread-safe. */
 final class FieldKeyRemoval {
@@ -23,8 +22,9 @@ final class FieldKeyRemoval {
 
   FieldKeyRemoval(Transaction transaction, Overlay overlay) {
     this.transaction = transaction;
-    KeyRange space = KeyRange.prefix(new byte[] {(byte) Space.FIELD_KEY.number()});
-    try (Cursor keys = overlay.snapshot().cursor(ColumnFamilies.LOCAL, space, false)) {
+
+    try (Cursor keys =
+        overlay.snapshot().cursor(ColumnFamilies.LOCAL, Space.FIELD_KEY.range(), false)) {
       this.hasKeys = keys.next();
     }
   }

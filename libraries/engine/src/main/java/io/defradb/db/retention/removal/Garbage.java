@@ -1,52 +1,55 @@
 package io.defradb.db.retention.removal;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 
 /** Records how many bytes were removed since the store was last compacted, and where. */
 public final class Garbage {
-  private static final byte[] BYTES = {'g'};
-  private static final byte[] TOUCHED = {'t'};
+  private static final Codec<TouchedRanges> RANGES =
+      Codec.ofBytes(TouchedRanges::encode, TouchedRanges::decode);
+  private static final LocalValue<Long> BYTES =
+      LocalValue.of(RecordKind.RECLAIM_PROGRESS, 'g', Codec.VARINT);
+  private static final LocalValue<TouchedRanges> TOUCHED =
+      LocalValue.of(RecordKind.RECLAIM_PROGRESS, 't', RANGES);
 
   /** The ranges of a compaction that has begun, and has not freed their space yet. */
-  private static final byte[] UNDERWAY = {'u'};
+  private static final LocalValue<TouchedRanges> UNDERWAY =
+      LocalValue.of(RecordKind.RECLAIM_PROGRESS, 'u', RANGES);
 
   private Garbage() {}
 
   /** Returns the count. */
   public static long bytes(LocalState local) {
-    byte[] stored = local.get(Space.RETENTION, BYTES);
-    return stored == null ? 0 : new ByteSource(stored).varint();
+    return BYTES.get(local).orElse(0L);
   }
 
   /** Records removed bytes. */
   public static void add(LocalState local, long bytes, TouchedRanges touched) {
     count(local, bytes);
-    local.put(Space.RETENTION, TOUCHED, read(local, TOUCHED).addAll(touched).encode());
+    TOUCHED.set(local, read(local, TOUCHED).addAll(touched));
   }
 
   /** Returns the ranges to compact. Later removals are recorded for the next compaction. */
   public static TouchedRanges beginCompaction(LocalState local) {
     TouchedRanges all = read(local, UNDERWAY).addAll(read(local, TOUCHED));
-    local.put(Space.RETENTION, UNDERWAY, all.encode());
-    local.delete(Space.RETENTION, TOUCHED);
+    UNDERWAY.set(local, all);
+    TOUCHED.delete(local);
     return all;
   }
 
   /** Records that the ranges of {@link #beginCompaction} no longer have some bytes. */
   public static void endCompaction(LocalState local, long bytes) {
     count(local, -bytes);
-    local.delete(Space.RETENTION, UNDERWAY);
+    UNDERWAY.delete(local);
   }
 
   private static void count(LocalState local, long bytes) {
-    local.put(Space.RETENTION, BYTES, new ByteSink().varint(bytes(local) + bytes).toBytes());
+    BYTES.set(local, bytes(local) + bytes);
   }
 
-  private static TouchedRanges read(LocalState local, byte[] key) {
-    byte[] stored = local.get(Space.RETENTION, key);
-    return stored == null ? new TouchedRanges() : TouchedRanges.decode(stored);
+  private static TouchedRanges read(LocalState local, LocalValue<TouchedRanges> ranges) {
+    return ranges.get(local).orElseGet(TouchedRanges::new);
   }
 }

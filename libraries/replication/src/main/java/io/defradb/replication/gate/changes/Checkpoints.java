@@ -2,14 +2,16 @@ package io.defradb.replication.gate.changes;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LogPosition;
-import java.nio.charset.StandardCharsets;
+import io.defradb.replication.PeerCodec;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,7 +27,19 @@ import java.util.stream.IntStream;
  */
 public record Checkpoints(PeerId hub, List<String> collectionIds, List<Checkpoint> all) {
   static final int MAX = 64;
-  private static final String PREFIX = "m";
+  private static final LocalTable<PeerId, Checkpoints> STORED =
+      LocalTable.keyed(
+          RecordKind.HUB_CHECKPOINTS,
+          PeerCodec.KEY,
+          hub ->
+              new Codec<>(
+                  Checkpoints::write,
+                  in ->
+                      new Checkpoints(
+                          hub,
+                          in.list(ByteSource::text),
+                          in.list(
+                              it -> new Checkpoint(it.prefixed(), it.prefixed(), it.prefixed())))));
 
   /**
    * States that the other hub has had all commits up to a position of this log.
@@ -54,13 +68,13 @@ public record Checkpoints(PeerId hub, List<String> collectionIds, List<Checkpoin
               .forEach(it -> all.addAll(it.all));
           all.add(new Checkpoint(own, result.instance(), result.position()));
           var next = new Checkpoints(hub, collectionIds, thinned(all));
-          transaction.local().put(Space.SYNC, key(PREFIX + hub), next.encode());
+          STORED.put(transaction.local(), hub, next);
         });
   }
 
   /** Removes the checkpoints of a hub. */
   public static void remove(Database database, PeerId hub) {
-    ConflictRetry.OWN.commit(database, it -> it.local().delete(Space.SYNC, key(PREFIX + hub)));
+    ConflictRetry.OWN.commit(database, it -> STORED.delete(it.local(), hub));
   }
 
   /**
@@ -85,9 +99,7 @@ public record Checkpoints(PeerId hub, List<String> collectionIds, List<Checkpoin
 
   /** Returns the checkpoints of each other hub. */
   static List<Checkpoints> read(Transaction transaction) {
-    return transaction.local().list(Space.SYNC, key(PREFIX)).stream()
-        .map(entry -> decode(new String(entry.key(), StandardCharsets.UTF_8), entry.value()))
-        .toList();
+    return STORED.values(transaction.local());
   }
 
   /**
@@ -112,23 +124,10 @@ public record Checkpoints(PeerId hub, List<String> collectionIds, List<Checkpoin
         : Optional.empty();
   }
 
-  private static byte[] key(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private byte[] encode() {
-    var out = new ByteSink().varint(collectionIds.size());
+  private void write(ByteSink out) {
+    out.varint(collectionIds.size());
     collectionIds.forEach(out::text);
     out.varint(all.size());
     all.forEach(it -> out.prefixed(it.own).prefixed(it.instance).prefixed(it.theirs));
-    return out.toBytes();
-  }
-
-  private static Checkpoints decode(String key, byte[] value) {
-    var in = new ByteSource(value);
-    return new Checkpoints(
-        PeerId.parse(key.substring(PREFIX.length())),
-        in.list(ByteSource::text),
-        in.list(it -> new Checkpoint(it.prefixed(), it.prefixed(), it.prefixed())));
   }
 }

@@ -8,7 +8,6 @@ import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.db.retention.marker.HistoryCut;
 import io.defradb.db.retention.policy.Forgotten;
-import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.ChangeAge;
@@ -127,9 +126,7 @@ public final class Copy {
     Eviction marker = forgotten.eviction();
     return marker != null
         && !isKnownLost()
-        && marker.mayBeHidden(
-            new RetentionRecords(transaction, collection)
-                .get(RetentionRecords.Figure.READABLE_SINCE));
+        && marker.mayBeHidden(new Forgotten(transaction, collection).readableSince());
   }
 
   /** Returns whether the document was evicted, and has stayed with the hubs of another group. */

@@ -1,15 +1,17 @@
 package io.defradb.replication.gate.digest;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.keys.DocumentKey;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +29,19 @@ import org.jspecify.annotations.Nullable;
 record StoredSums(long seq, SumIndex index) {
   private static final int VERSION = 1;
 
+  /** A value is empty if a newer version has written it. The documents are then read instead. */
+  private static final LocalTable<String, Optional<StoredSums>> SUMS =
+      LocalTable.of(
+          RecordKind.HEAD_SUM,
+          Codec.UTF8,
+          new Codec<>(StoredSums::encode, StoredSums::decode).ifVersion(VERSION));
+
   void write(LocalState local, String collectionId) {
-    var out = new ByteSink().octet(VERSION).varint(seq).varint(index.chainsPerRange());
+    SUMS.put(local, collectionId, Optional.of(this));
+  }
+
+  private void encode(ByteSink out) {
+    out.varint(seq).varint(index.chainsPerRange());
     out.varint(index.size());
     index
         .sums()
@@ -37,18 +50,13 @@ record StoredSums(long seq, SumIndex index) {
                 out.prefixed(Bytes.wrap(DocIdRange.uuid(start)))
                     .varint(sum.chains())
                     .prefixed(Bytes.wrap(sum.total().toByteArray())));
-    local.put(Space.HEAD_SUM, key(collectionId), out.toBytes());
   }
 
   static @Nullable StoredSums read(LocalState local, String collectionId) {
-    byte[] value = local.get(Space.HEAD_SUM, key(collectionId));
-    if (value == null) {
-      return null;
-    }
-    var in = new ByteSource(value);
-    if (in.octet() != VERSION) {
-      return null; // written by a newer version; the documents are read instead
-    }
+    return SUMS.get(local, collectionId).flatMap(it -> it).orElse(null);
+  }
+
+  private static StoredSums decode(ByteSource in) {
     long seq = in.varint();
     int chainsPerRange = in.small();
     Map<DocId, HeadSum> sums = new TreeMap<>();
@@ -60,10 +68,6 @@ record StoredSums(long seq, SumIndex index) {
   }
 
   static void delete(LocalState local, String collectionId) {
-    local.delete(Space.HEAD_SUM, key(collectionId));
-  }
-
-  private static byte[] key(String collectionId) {
-    return collectionId.getBytes(StandardCharsets.US_ASCII);
+    SUMS.delete(local, collectionId);
   }
 }

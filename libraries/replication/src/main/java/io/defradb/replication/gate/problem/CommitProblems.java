@@ -5,11 +5,11 @@ import io.defradb.dag.Block;
 import io.defradb.dag.DagLink;
 import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitReader;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnappliedField;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.identity.InitialCounters;
+import io.defradb.db.local.Space;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
@@ -149,7 +149,7 @@ public record CommitProblems(
   }
 
   private boolean isInFleet() {
-    return !transaction.local().list(Space.FLEET, new byte[0], 1).isEmpty();
+    return Space.FLEET.exists(transaction.local());
   }
 
   /** Passes the unapplied fields that are problems to {@code visitor}, until it returns false. */

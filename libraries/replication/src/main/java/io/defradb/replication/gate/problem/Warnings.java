@@ -3,14 +3,17 @@ package io.defradb.replication.gate.problem;
 import io.defradb.cache.LruMap;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.account.AccountStore;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.migrate.StrayLens;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.logging.Loggers;
+import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Warning;
 import io.defradb.replication.WarningCause;
 import io.defradb.schedule.Backoff;
@@ -24,7 +27,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -45,7 +47,7 @@ public final class Warnings {
   private static final Duration SAVE_DELAY = Duration.ofSeconds(1);
   private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(10);
   private static final Duration PASSING_LIFETIME = Duration.ofDays(1);
-  private static final byte[] KEY = {'W'};
+  private static final LocalValue<Bytes> STORED = LocalValue.of(RecordKind.WARNINGS, Codec.BYTES);
 
   private final Database database;
   private final InstantSource clock;
@@ -103,10 +105,12 @@ public final class Warnings {
             });
     this.reviews = scheduler.task("Ending warnings", Backoff.LOCAL, () -> review().now());
     database
-        .read(transaction -> Optional.ofNullable(transaction.local().get(Space.ACCOUNT, KEY)))
+        .read(transaction -> STORED.get(transaction.local()))
         .ifPresent(
             stored ->
-                new ByteSource(stored).list(Warnings::read).forEach(it -> kept.put(it.key, it)));
+                new ByteSource(stored.unsafeArray())
+                    .list(Warnings::read)
+                    .forEach(it -> kept.put(it.key, it)));
     for (StrayLens stray : database.read(StrayLens::find)) {
       strayLenses.put(
           stray,
@@ -267,7 +271,7 @@ public final class Warnings {
     synchronized (saving) {
       byte[] encoded = encode();
       ConflictRetry.OWN.commit(
-          database, transaction -> transaction.local().put(Space.ACCOUNT, KEY, encoded));
+          database, transaction -> STORED.set(transaction.local(), Bytes.wrap(encoded)));
     }
   }
 

@@ -2,17 +2,16 @@ package io.defradb.replication.job.announce;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.libp2p.peer.PeerId;
-import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
+import io.defradb.replication.PeerCodec;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A stored checkpoint of which of this node's changes a subscribing peer has received, so that
@@ -29,9 +28,18 @@ import org.jspecify.annotations.Nullable;
  */
 record SubscriberProgress(long seq, Set<String> lacking) {
   /** Maximum number of stored subscribers. Beyond it, the one with the oldest entry is removed. */
-  static final int PEERS_MAX = 1000;
+  static final int PEERS_MAX = RecordKind.SUBSCRIBER_PROGRESS.max();
 
-  private static final int VERSION = 1;
+  private static final LocalTable<PeerId, Optional<SubscriberProgress>> PROGRESS =
+      LocalTable.of(
+          RecordKind.SUBSCRIBER_PROGRESS,
+          PeerCodec.KEY,
+          Codec.VARINT
+              .and(Codec.TEXTS)
+              .map(
+                  it -> new SubscriberProgress(it.getKey(), Set.copyOf(it.getValue())),
+                  it -> Map.entry(it.seq, it.lacking.stream().sorted().toList()))
+              .ifVersion(1));
 
   SubscriberProgress {
     lacking = Set.copyOf(lacking);
@@ -40,8 +48,8 @@ record SubscriberProgress(long seq, Set<String> lacking) {
   /** Returns the stored progress. An unknown subscriber is assumed to have everything. */
   static SubscriberProgress read(Transaction transaction, PeerId peer) {
     long newest = transaction.log().newestSeq();
-    byte[] stored = transaction.local().get(Space.REPLICATOR, key(peer.toString()));
-    SubscriberProgress known = stored == null ? null : decode(stored);
+    SubscriberProgress known =
+        PROGRESS.get(transaction.local(), peer).flatMap(it -> it).orElse(null);
     return known == null || known.seq > newest // of a store that was replaced by a backup
         ? new SubscriberProgress(newest, Set.of())
         : known;
@@ -52,42 +60,10 @@ record SubscriberProgress(long seq, Set<String> lacking) {
         database,
         transaction -> {
           LocalState local = transaction.local();
-          byte[] key = key(peer.toString());
-          if (local.get(Space.REPLICATOR, key) == null
-              && local.count(Space.REPLICATOR, key("")) >= PEERS_MAX) {
-            removeOldest(local);
+          if (!PROGRESS.contains(local, peer)) {
+            PROGRESS.makeRoom(local, PEERS_MAX, it -> it.map(SubscriberProgress::seq).orElse(0L));
           }
-          local.put(Space.REPLICATOR, key, encode());
+          PROGRESS.put(local, peer, Optional.of(this));
         });
-  }
-
-  private static void removeOldest(LocalState local) {
-    local.list(Space.REPLICATOR, key("")).stream()
-        .min(Comparator.comparingLong(entry -> seqOf(entry.value())))
-        .ifPresent(oldest -> local.delete(Space.REPLICATOR, oldest.key()));
-  }
-
-  private static long seqOf(byte[] stored) {
-    SubscriberProgress progress = decode(stored);
-    return progress == null ? 0 : progress.seq;
-  }
-
-  private byte[] encode() {
-    var out = new ByteSink().octet(VERSION).varint(seq).varint(lacking.size());
-    new TreeSet<>(lacking).forEach(out::text);
-    return out.toBytes();
-  }
-
-  /** Returns {@code null} for a record of another version. */
-  private static @Nullable SubscriberProgress decode(byte[] stored) {
-    var in = new ByteSource(stored);
-    if (in.octet() != VERSION) {
-      return null;
-    }
-    return new SubscriberProgress(in.varint(), Set.copyOf(in.list(ByteSource::text)));
-  }
-
-  private static byte[] key(String peer) {
-    return ("f" + peer).getBytes(StandardCharsets.US_ASCII);
   }
 }

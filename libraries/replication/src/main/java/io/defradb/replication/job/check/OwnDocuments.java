@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.marker.Eviction;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
@@ -165,8 +166,9 @@ final class OwnDocuments {
     boolean expireAlike =
         policy != null && policy.options().contains(RetentionPolicy.Option.WRITE_ONCE);
     boolean hasLastingExpired = records.hasLastingExpired();
-    long lastingUntil = records.get(RetentionRecords.Figure.LASTING_EXPIRED_UNTIL);
-    boolean isLastingLater = lastingUntil >= records.get(RetentionRecords.Figure.UNMARKED_UNTIL);
+    var forgotten = new Forgotten(transaction, collection);
+    long lastingUntil = forgotten.untilLasting();
+    boolean isLastingLater = lastingUntil >= forgotten.until(Forgotten.Cause.EXPIRY);
     Eviction oldest = null;
     try (Cursor markers =
         transaction.markers().evictions(collection.collectionId(), ChainHeads.COLLECTION, null)) {

@@ -2,18 +2,21 @@ package io.defradb.replication.job.follow;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
+import io.defradb.replication.PeerCodec;
 import io.defradb.schema.CollectionVersion;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -22,42 +25,51 @@ import java.util.function.Function;
  */
 public record SyncRecords(Database database) {
   /** Beyond this number, another peer loses its position, and lists all its documents again. */
-  private static final int POSITIONS_MAX = 1024;
+  private static final int POSITIONS_MAX = RecordKind.PULL_POSITION.max();
 
-  private static final String POSITION = "p";
-  private static final String TRUNCATION = "t";
-  private static final String FIRST_LISTED = "f";
+  private static final LocalTable<PeerId, Bytes> POSITIONS =
+      LocalTable.of(RecordKind.PULL_POSITION, PeerCodec.KEY, Codec.BYTES);
+  private static final LocalValue<Long> TRUNCATION =
+      LocalValue.of(RecordKind.PULL_TRUNCATION, Codec.UTF8.map(Long::valueOf, Object::toString));
+  private static final LocalTable<String, Cid> FIRST_LISTED =
+      LocalTable.of(RecordKind.FIRST_PULLED, Codec.UTF8, Codec.CID);
 
   /** Returns the position in a peer's changes; empty = the beginning. */
   Bytes position(PeerId peer) {
-    return get(POSITION + peer);
+    return database.read(it -> POSITIONS.get(it.local(), peer)).orElse(Bytes.EMPTY);
   }
 
   void setPosition(PeerId peer, Bytes position) {
-    Bytes stored = position(peer);
-    if (stored.isEmpty()) {
-      keys(POSITION).stream().skip(POSITIONS_MAX - 1).forEach(this::delete);
-    }
-    if (!stored.equals(position)) {
-      put(POSITION + peer, position);
+    if (!position(peer).equals(position)) {
+      write(
+          local -> {
+            if (!POSITIONS.contains(local, peer)) {
+              POSITIONS.keys(local).stream()
+                  .skip(POSITIONS_MAX - 1)
+                  .forEach(it -> POSITIONS.delete(local, it));
+            }
+            POSITIONS.put(local, peer, position);
+          });
     }
   }
 
   /** Removes the position in a peer's changes. */
   public void forgetPosition(PeerId peer) {
-    delete(POSITION + peer);
+    write(local -> POSITIONS.delete(local, peer));
   }
 
   /** Returns the second of the last truncation that the positions account for; 0 = none. */
   long truncatedAt() {
-    Bytes stored = get(TRUNCATION);
-    return stored.isEmpty() ? 0 : Long.parseLong(stored.toUtf8());
+    return database.read(it -> TRUNCATION.get(it.local())).orElse(0L);
   }
 
   /** Removes all positions, because a truncation has removed documents that they cover. */
   void noteTruncation(long epochSecond) {
-    keys(POSITION).forEach(this::delete);
-    put(TRUNCATION, Bytes.utf8(Long.toString(epochSecond)));
+    write(
+        local -> {
+          POSITIONS.clear(local);
+          TRUNCATION.set(local, epochSecond);
+        });
   }
 
   /** Keeps {@link Forgotten#untilPulled} current after a page. */
@@ -76,46 +88,17 @@ public record SyncRecords(Database database) {
 
   /** Returns the commit at which a collection began, if older documents were left out. */
   public Optional<Cid> firstListed(String collectionId) {
-    var in = new ByteSource(get(FIRST_LISTED + collectionId).toArray());
-    return in.isAtEnd() ? Optional.empty() : Optional.of(in.cid());
+    return database.read(it -> FIRST_LISTED.get(it.local(), collectionId));
   }
 
   /** Keeps the commit of an earlier list, whose documents this node has too. */
   void noteFirstListed(String collectionId, Cid commit) {
     if (firstListed(collectionId).isEmpty()) {
-      put(FIRST_LISTED + collectionId, Bytes.wrap(new ByteSink().cid(commit).toBytes()));
+      write(local -> FIRST_LISTED.put(local, collectionId, commit));
     }
   }
 
-  /** Returns the value of a key; empty if it has none. */
-  public Bytes get(String key) {
-    try (Transaction transaction = database.begin(true)) {
-      byte[] value = transaction.local().get(Space.SYNC, encode(key));
-      return value == null ? Bytes.EMPTY : Bytes.wrap(value);
-    }
-  }
-
-  /** Returns the keys that begin with a prefix, sorted. */
-  public List<String> keys(String prefix) {
-    try (Transaction transaction = database.begin(true)) {
-      return transaction.local().list(Space.SYNC, encode(prefix)).stream()
-          .map(entry -> new String(entry.key(), StandardCharsets.UTF_8))
-          .toList();
-    }
-  }
-
-  /** Stores a value. */
-  public void put(String key, Bytes value) {
-    ConflictRetry.OWN.commit(
-        database, it -> it.local().put(Space.SYNC, encode(key), value.toArray()));
-  }
-
-  /** Removes a value, if it exists. */
-  public void delete(String key) {
-    ConflictRetry.OWN.commit(database, it -> it.local().delete(Space.SYNC, encode(key)));
-  }
-
-  private static byte[] encode(String key) {
-    return key.getBytes(StandardCharsets.UTF_8);
+  private void write(Consumer<LocalState> change) {
+    ConflictRetry.OWN.commit(database, it -> change.accept(it.local()));
   }
 }

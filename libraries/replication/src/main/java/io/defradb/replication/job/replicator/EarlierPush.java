@@ -1,10 +1,10 @@
 package io.defradb.replication.job.replicator;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.RecordKind;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +21,17 @@ import org.jspecify.annotations.Nullable;
  * @param pushedSeq the peer may have received commits up to this log position
  */
 record EarlierPush(long confirmedSeq, long pushedSeq) {
+  private static final GroupedTable<String, String, EarlierPush> PUSHES =
+      GroupedTable.of(
+          RecordKind.EARLIER_PUSH,
+          Codec.TEXT,
+          Codec.TEXT,
+          new Codec<>(
+              (it, out) -> out.varint(it.confirmedSeq).varint(it.pushedSeq),
+              in -> new EarlierPush(in.varint(), in.varint())));
 
   static Optional<EarlierPush> read(LocalState local, PeerId peer, String collectionId) {
-    return Optional.ofNullable(local.get(Space.REPLICATOR, key(peer, collectionId)))
-        .map(ByteSource::new)
-        .map(in -> new EarlierPush(in.varint(), in.varint()));
+    return PUSHES.of(peer.toString()).get(local, collectionId);
   }
 
   /** Follows a change of a replicator. Call it before the change is written. */
@@ -37,14 +43,18 @@ record EarlierPush(long confirmedSeq, long pushedSeq) {
     for (String id : before.collectionIds()) {
       String next = after == null || !after.covers(id, null) ? "" : after.backfill().get(id);
       if (next == null && before.backfill().containsKey(id)) {
-        transaction.local().delete(Space.REPLICATOR, key(peer, id));
+        PUSHES.of(peer.toString()).delete(transaction.local(), id);
       } else if ("".equals(next) && before.hasPushed(id)) {
         boolean isRemoved = after == null || !after.covers(id, null);
         long confirmed = isRemoved ? confirmedSeq(transaction, peer, before, id) : 0;
         long earlier =
             read(transaction.local(), peer, id).map(EarlierPush::confirmedSeq).orElse(0L);
-        var out = new ByteSink().varint(Math.max(earlier, confirmed)).varint(before.position(id));
-        transaction.local().put(Space.REPLICATOR, key(peer, id), out.toBytes());
+        PUSHES
+            .of(peer.toString())
+            .put(
+                transaction.local(),
+                id,
+                new EarlierPush(Math.max(earlier, confirmed), before.position(id)));
       }
     }
   }
@@ -62,9 +72,5 @@ record EarlierPush(long confirmedSeq, long pushedSeq) {
     return isWhole
         ? new UnconfirmedDocuments(transaction, peer, state).confirmedSeq(collectionId)
         : 0;
-  }
-
-  private static byte[] key(PeerId peer, String collectionId) {
-    return new ByteSink().octet('a').text(peer.toString()).text(collectionId).toBytes();
   }
 }

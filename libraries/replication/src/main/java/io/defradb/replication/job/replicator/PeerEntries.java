@@ -1,98 +1,60 @@
 package io.defradb.replication.job.replicator;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.RecordKind;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
-import java.nio.charset.StandardCharsets;
-import java.util.Collection;
+import io.defradb.replication.PeerCodec;
+import io.defradb.replication.Problem;
+import io.defradb.replication.gate.problem.ProblemCodec;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
- * The lists that a replicator stores for its peer in the node's local state. A name is a DocID, or
- * a collection ID for the collection's own commits.
- *
- * <pre>
- * kind | peer ID text | 00 | name -> value, empty unless the kind describes it
- * </pre>
+ * The lists that a replicator stores for its peer. Their key is a DocID, or a collection ID for the
+ * collection's own commits.
  */
-enum PeerEntries {
+final class PeerEntries {
   /**
    * The peer has not acknowledged the newest heads. The value is the replicator's position before
    * the unacknowledged commits, and is empty in older records.
    */
-  PENDING('o'),
+  static final GroupedTable<PeerId, String, Optional<Long>> PENDING =
+      of(
+          RecordKind.PENDING_PUSH,
+          new Codec<>(
+              (it, out) -> it.ifPresent(out::varint),
+              in -> in.isAtEnd() ? Optional.empty() : Optional.of(in.varint())));
+
   /** The peer rejects the newest heads. */
-  REJECTED('x'),
+  static final GroupedTable<PeerId, String, Boolean> REJECTED =
+      of(RecordKind.REJECTED_PUSH, Codec.EMPTY);
+
   /** The peer has stored the commits and has not applied them. */
-  UNAPPLIED('u'),
-  /** The listed problems, encoded by {@link ProblemCodec}. */
-  PROBLEMS('p'),
-  /** The lost writes that the account has not examined yet, encoded like the problems. */
-  LOST_WRITES('l'),
+  static final GroupedTable<PeerId, String, Boolean> UNAPPLIED =
+      of(RecordKind.UNAPPLIED_PUSH, Codec.EMPTY);
+
+  /** The problems that the status lists. */
+  static final GroupedTable<PeerId, String, List<Problem>> PROBLEMS =
+      of(RecordKind.PUSH_PROBLEM, Codec.BYTES.map(ProblemCodec::decode, ProblemCodec::encode));
+
+  /** The lost writes that the account has not examined yet. */
+  static final GroupedTable<PeerId, String, List<Problem>> LOST_WRITES =
+      of(RecordKind.UNEXAMINED_LOSS, Codec.BYTES.map(ProblemCodec::decode, ProblemCodec::encode));
+
   /** The filter of a collection's scope; empty if nothing is shared, absent if all is. */
-  SCOPES('w');
+  static final GroupedTable<PeerId, String, String> SCOPES =
+      of(RecordKind.PUSHED_SCOPE, Codec.UTF8);
 
-  private final char kind;
+  private PeerEntries() {}
 
-  PeerEntries(char kind) {
-    this.kind = kind;
+  static void clear(LocalState local, PeerId peer) {
+    List.of(PENDING, REJECTED, UNAPPLIED, PROBLEMS, LOST_WRITES, SCOPES)
+        .forEach(list -> list.of(peer).clear(local));
   }
 
-  void add(LocalState local, PeerId peer, Collection<String> names) {
-    names.forEach(name -> put(local, peer, name, Bytes.EMPTY));
-  }
-
-  void put(LocalState local, PeerId peer, String name, Bytes value) {
-    local.put(Space.REPLICATOR, key(peer, name), value.toArray());
-  }
-
-  void remove(LocalState local, PeerId peer, Collection<String> names) {
-    names.forEach(name -> local.delete(Space.REPLICATOR, key(peer, name)));
-  }
-
-  boolean contains(LocalState local, PeerId peer, String name) {
-    return get(local, peer, name) != null;
-  }
-
-  byte @Nullable [] get(LocalState local, PeerId peer, String name) {
-    return local.get(Space.REPLICATOR, key(peer, name));
-  }
-
-  int count(LocalState local, PeerId peer) {
-    return local.count(Space.REPLICATOR, key(peer, ""));
-  }
-
-  /** Returns at most {@code max} names after {@code last}, in order. */
-  List<String> names(LocalState local, PeerId peer, String last, int max) {
-    return local.list(Space.REPLICATOR, key(peer, ""), key(peer, last + '\0'), max).stream()
-        .map(PeerEntries::name)
-        .toList();
-  }
-
-  /** Returns all values by their names, in order. */
-  <T> Map<String, T> all(LocalState local, PeerId peer, Function<Bytes, T> decoder) {
-    Map<String, T> values = new TreeMap<>();
-    local
-        .list(Space.REPLICATOR, key(peer, ""))
-        .forEach(entry -> values.put(name(entry), decoder.apply(Bytes.wrap(entry.value()))));
-    return values;
-  }
-
-  void clear(LocalState local, PeerId peer) {
-    remove(local, peer, all(local, peer, value -> value).keySet());
-  }
-
-  private static String name(LocalState.Entry entry) {
-    String key = new String(entry.key(), StandardCharsets.US_ASCII);
-    return key.substring(key.indexOf('\0') + 1);
-  }
-
-  private byte[] key(PeerId peer, String name) {
-    return (kind + peer.toString() + '\0' + name).getBytes(StandardCharsets.US_ASCII);
+  private static <V> GroupedTable<PeerId, String, V> of(RecordKind kind, Codec<V> values) {
+    return GroupedTable.of(kind, PeerCodec.GROUP, Codec.UTF8, values);
   }
 }

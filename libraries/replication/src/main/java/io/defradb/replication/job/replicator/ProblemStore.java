@@ -2,13 +2,14 @@ package io.defradb.replication.job.replicator;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
-import io.defradb.replication.gate.problem.ProblemCodec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** Persists the problems of one replicator, see {@link PeerEntries}. */
@@ -17,16 +18,16 @@ record ProblemStore(Database database, PeerId peer) {
   /** Returns at most {@code max} unapplied names after {@code last}. */
   List<String> unapplied(String last, int max) {
     return database.read(
-        transaction -> PeerEntries.UNAPPLIED.names(transaction.local(), peer, last, max));
+        transaction -> PeerEntries.UNAPPLIED.of(peer).keys(transaction.local(), last, max));
   }
 
   int countUnapplied() {
-    return database.read(transaction -> PeerEntries.UNAPPLIED.count(transaction.local(), peer));
+    return database.read(transaction -> PeerEntries.UNAPPLIED.of(peer).count(transaction.local()));
   }
 
   /** Returns a list of problems by their names. */
-  Map<String, List<Problem>> read(PeerEntries list) {
-    return database.read(transaction -> list.all(transaction.local(), peer, ProblemCodec::decode));
+  Map<String, List<Problem>> read(GroupedTable<PeerId, String, List<Problem>> list) {
+    return database.read(transaction -> new TreeMap<>(list.of(peer).all(transaction.local())));
   }
 
   /** Stores lost writes by DocID, unless the replicator was removed. An empty list removes one. */
@@ -48,8 +49,8 @@ record ProblemStore(Database database, PeerId peer) {
     }
     write(
         local -> {
-          PeerEntries.UNAPPLIED.add(local, peer, unapplied);
-          PeerEntries.UNAPPLIED.remove(local, peer, applied);
+          PeerEntries.UNAPPLIED.of(peer).putAll(local, unapplied, true);
+          PeerEntries.UNAPPLIED.of(peer).deleteAll(local, applied);
           put(local, PeerEntries.PROBLEMS, listed);
         });
   }
@@ -64,13 +65,16 @@ record ProblemStore(Database database, PeerId peer) {
         });
   }
 
-  private void put(LocalState local, PeerEntries list, Map<String, List<Problem>> changes) {
+  private void put(
+      LocalState local,
+      GroupedTable<PeerId, String, List<Problem>> list,
+      Map<String, List<Problem>> changes) {
     changes.forEach(
         (name, problems) -> {
           if (problems.isEmpty()) {
-            list.remove(local, peer, List.of(name));
+            list.of(peer).delete(local, name);
           } else {
-            list.put(local, peer, name, ProblemCodec.encode(problems));
+            list.of(peer).put(local, name, problems);
           }
         });
   }

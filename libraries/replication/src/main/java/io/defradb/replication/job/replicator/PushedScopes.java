@@ -1,12 +1,11 @@
 package io.defradb.replication.job.replicator;
 
 import io.defradb.db.ConflictRetry;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.LocalState;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.scope.Scope;
 import io.defradb.schema.CollectionVersion;
@@ -39,10 +38,7 @@ final class PushedScopes {
     Map<String, String> before = stored;
     Map<String, String> now = new HashMap<>();
     try (Transaction transaction = store.database().begin(true)) {
-      before =
-          before == null
-              ? PeerEntries.SCOPES.all(transaction.local(), peer, Bytes::toUtf8)
-              : before;
+      before = before == null ? PeerEntries.SCOPES.of(peer).all(transaction.local()) : before;
       for (CollectionVersion collection : transaction.catalog().active()) {
         Scope scope = views.of(transaction, peer).scope(collection.collectionId());
         if (!scope.isWhole()) {
@@ -75,7 +71,7 @@ final class PushedScopes {
   }
 
   private void write(LocalState local, Set<String> removed, Map<String, String> filters) {
-    PeerEntries.SCOPES.remove(local, peer, removed);
-    filters.forEach((id, filter) -> PeerEntries.SCOPES.put(local, peer, id, Bytes.utf8(filter)));
+    PeerEntries.SCOPES.of(peer).deleteAll(local, removed);
+    filters.forEach((id, filter) -> PeerEntries.SCOPES.of(peer).put(local, id, filter));
   }
 }

@@ -1,13 +1,12 @@
 package io.defradb.replication.job.replicator;
 
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.LocalState;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.check.Transit;
 import io.defradb.replication.gate.digest.ChainHeads;
-import io.defradb.replication.gate.problem.ProblemCodec;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,11 +55,11 @@ public final class PushesUnderway implements Transit {
   public Stage of(DocId docId, long seq) {
     String id = collection.collectionId();
     String name = docId.equals(ChainHeads.COLLECTION) ? id : docId.text();
-    if (PeerEntries.REJECTED.contains(local, peer, name)
-        || PeerEntries.UNAPPLIED.contains(local, peer, name)) {
+    if (PeerEntries.REJECTED.of(peer).contains(local, name)
+        || PeerEntries.UNAPPLIED.of(peer).contains(local, name)) {
       return Stage.STUCK;
     }
-    if (PeerEntries.PENDING.contains(local, peer, name)) {
+    if (PeerEntries.PENDING.of(peer).contains(local, name)) {
       return isFailing() ? Stage.STUCK : Stage.UNDERWAY;
     }
     if (isStarting) {
@@ -79,7 +78,7 @@ public final class PushesUnderway implements Transit {
   private boolean isFailing() {
     if (isFailing == null) {
       isFailing =
-          PeerEntries.PROBLEMS.all(local, peer, ProblemCodec::decode).values().stream()
+          PeerEntries.PROBLEMS.of(peer).all(local).values().stream()
               .flatMap(List::stream)
               .anyMatch(
                   problem ->

@@ -5,9 +5,9 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,12 +35,12 @@ public record ReplicatorMove(Database database, Replicators replicators) {
       }
       ids.forEach(id -> SentDocuments.copy(database, snapshot.local(), from, to.id(), id));
       ReplicatorState moved = select(source, to, ids);
-      Map<String, Bytes> pending = PeerEntries.PENDING.all(snapshot.local(), from, value -> value);
+      Map<String, Optional<Long>> pending = PeerEntries.PENDING.of(from).all(snapshot.local());
       ConflictRetry.OWN.commit( // the documents keep their ages
           database,
           it ->
               pending.forEach(
-                  (name, at) -> PeerEntries.PENDING.put(it.local(), to.id(), name, at)));
+                  (name, at) -> PeerEntries.PENDING.of(to.id()).put(it.local(), name, at)));
       new ReplicatorStore(database)
           .change(
               to.id(),

@@ -6,18 +6,17 @@ import static io.defradb.replication.job.replicator.PeerEntries.UNAPPLIED;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.DeliveryMarks;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.PeerCodec;
 import io.defradb.replication.job.replicator.SentDocuments.SentDocument;
 import io.defradb.schema.CollectionVersion;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +44,12 @@ import org.jspecify.annotations.Nullable;
  * @param beforeChange is called before the collections, filters or scopes of a replicator change
  */
 record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
+  private static final LocalTable<PeerId, ReplicatorState> STATES =
+      LocalTable.of(
+          RecordKind.REPLICATOR,
+          PeerCodec.KEY,
+          Codec.ofBytes(ReplicatorState::encode, it -> ReplicatorState.decode(Bytes.wrap(it))));
+
   ReplicatorStore(Database database) {
     this(database, peer -> {});
   }
@@ -54,12 +59,7 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
   }
 
   static Map<PeerId, ReplicatorState> all(LocalState local) {
-    Map<PeerId, ReplicatorState> all = new TreeMap<>();
-    for (LocalState.Entry entry : local.list(Space.REPLICATOR, new byte[] {'r'})) {
-      String peer = new String(entry.key(), 1, entry.key().length - 1, StandardCharsets.US_ASCII);
-      all.put(PeerId.parse(peer), ReplicatorState.decode(Bytes.wrap(entry.value())));
-    }
-    return all;
+    return new TreeMap<>(STATES.all(local));
   }
 
   Optional<ReplicatorState> find(PeerId peer) {
@@ -72,20 +72,20 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
    */
   List<String> pending(PeerId peer, String last, int max) {
 
-    return database.read(transaction -> PENDING.names(transaction.local(), peer, last, max));
+    return database.read(transaction -> PENDING.of(peer).keys(transaction.local(), last, max));
   }
 
   /** Returns the number of pending names. */
   int countPending(PeerId peer) {
-    return database.read(transaction -> PENDING.count(transaction.local(), peer));
+    return database.read(transaction -> PENDING.of(peer).count(transaction.local()));
   }
 
   /** Returns whether at most {@code max} names are pending after adding these. */
   boolean canAdd(PeerId peer, Collection<String> names, int max) {
     try (Transaction transaction = database.begin(true)) {
       LocalState local = transaction.local();
-      long more = names.stream().filter(name -> !PENDING.contains(local, peer, name)).count();
-      return more == 0 || PENDING.count(local, peer) + more <= max;
+      long more = names.stream().filter(name -> !PENDING.of(peer).contains(local, name)).count();
+      return more == 0 || PENDING.of(peer).count(local) + more <= max;
     }
   }
 
@@ -130,11 +130,11 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
               EarlierPush.update(transaction, peer, before, after);
             }
             if (after == null) {
-              local.delete(Space.REPLICATOR, stateKey(peer));
-              Arrays.stream(PeerEntries.values()).forEach(entries -> entries.clear(local, peer));
+              STATES.delete(local, peer);
+              PeerEntries.clear(local, peer);
             } else {
-              local.put(Space.REPLICATOR, stateKey(peer), after.encode());
-              PENDING.remove(local, peer, acknowledged);
+              STATES.put(local, peer, after);
+              PENDING.of(peer).deleteAll(local, acknowledged);
               addPending(local, peer, pending, (before == null ? after : before).cursor());
               SentDocuments.put(local, peer, sent);
               after.collectionIds().stream()
@@ -150,17 +150,15 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
   /** Adds pending names. A name that is pending already keeps its position, and so its age. */
   private static void addPending(
       LocalState local, PeerId peer, Collection<String> names, long position) {
-    Bytes value = Bytes.wrap(new ByteSink().varint(position).toBytes());
+
     names.stream()
-        .filter(name -> !PENDING.contains(local, peer, name))
-        .forEach(name -> PENDING.put(local, peer, name, value));
+        .filter(name -> !PENDING.of(peer).contains(local, name))
+        .forEach(name -> PENDING.of(peer).put(local, name, Optional.of(position)));
   }
 
   /** Returns the position after which the commits of a pending name are unacknowledged. */
   static Optional<Long> pendingAfter(LocalState local, PeerId peer, String name) {
-    return Optional.ofNullable(PENDING.get(local, peer, name))
-        .filter(value -> value.length > 0)
-        .map(value -> new ByteSource(value).varint());
+    return PENDING.of(peer).get(local, name).flatMap(it -> it);
   }
 
   /** Returns the documents and chains whose current heads the peer rejects. */
@@ -169,13 +167,13 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
   }
 
   static List<String> rejected(LocalState local, PeerId peer) {
-    return REJECTED.names(local, peer, "", Integer.MAX_VALUE);
+    return REJECTED.of(peer).keys(local, "", Integer.MAX_VALUE);
   }
 
   /** Returns the first names of each kind: pending, rejected, and not applied by the peer. */
   static List<String> unconfirmed(LocalState local, PeerId peer) {
     return Stream.of(PENDING, REJECTED, UNAPPLIED)
-        .flatMap(entries -> entries.names(local, peer, "", ReplicatorTask.PENDING_MAX).stream())
+        .flatMap(entries -> entries.of(peer).keys(local, null, ReplicatorTask.PENDING_MAX).stream())
         .toList();
   }
 
@@ -186,9 +184,9 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
         transaction -> {
           LocalState local = transaction.local();
           if (read(local, peer) != null) {
-            REJECTED.add(local, peer, rejected);
+            REJECTED.of(peer).putAll(local, rejected, true);
           }
-          REJECTED.remove(local, peer, accepted);
+          REJECTED.of(peer).deleteAll(local, accepted);
         });
   }
 
@@ -223,11 +221,6 @@ record ReplicatorStore(Database database, Consumer<PeerId> beforeChange) {
   }
 
   static @Nullable ReplicatorState read(LocalState local, PeerId peer) {
-    byte[] stored = local.get(Space.REPLICATOR, stateKey(peer));
-    return stored == null ? null : ReplicatorState.decode(Bytes.wrap(stored));
-  }
-
-  private static byte[] stateKey(PeerId peer) {
-    return ("r" + peer).getBytes(StandardCharsets.US_ASCII);
+    return STATES.get(local, peer).orElse(null);
   }
 }

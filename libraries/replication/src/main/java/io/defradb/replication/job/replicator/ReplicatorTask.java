@@ -1,5 +1,6 @@
 package io.defradb.replication.job.replicator;
 
+import io.defradb.db.local.RecordKind;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -31,7 +32,7 @@ final class ReplicatorTask {
    * Maximum number of pending documents of a peer, to limit memory. At the limit the log is still
    * processed until another document fails; that part of the log is then pushed again later.
    */
-  static final int PENDING_MAX = 100_000;
+  static final int PENDING_MAX = RecordKind.PENDING_PUSH.max();
 
   private static final Duration LIMIT = Duration.ofSeconds(10);
 

@@ -2,17 +2,17 @@ package io.defradb.replication.job.replicator;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,84 +29,76 @@ import org.jspecify.annotations.Nullable;
 final class SentDocuments {
   private static final int REMOVED_AT_ONCE = 10_000;
 
+  private static final GroupedTable<List<String>, String, Map.Entry<Boolean, Long>> SENT =
+      GroupedTable.of(
+          RecordKind.SENT_DOCUMENT,
+          Codec.NAMES,
+          Codec.UTF8,
+          new Codec<>(
+              (it, out) -> {
+                out.bool(it.getKey());
+                if (!it.getKey()) {
+                  out.varint(it.getValue());
+                }
+              },
+              in -> Map.entry(in.bool(), in.isAtEnd() ? 0L : in.varint())));
+
   private SentDocuments() {}
 
   /** Returns the entry of a document; {@code null} if the peer does not have it. */
   static @Nullable SentDocument find(
       LocalState local, @Nullable PeerId peer, String collectionId, String docId) {
-    byte[] stored =
-        peer == null
-            ? null
-            : local.get(Space.REPLICATOR, ascii(prefix(peer, collectionId) + docId));
-    return stored == null ? null : decode(collectionId, docId, stored);
-  }
-
-  private static SentDocument decode(String collectionId, String docId, byte[] stored) {
-    var in = new ByteSource(stored);
-    return new SentDocument(collectionId, docId, in.octet() == 1, in.isAtEnd() ? 0 : in.varint());
+    return peer == null
+        ? null
+        : of(peer, collectionId)
+            .get(local, docId)
+            .map(it -> new SentDocument(collectionId, docId, it.getKey(), it.getValue()))
+            .orElse(null);
   }
 
   static void put(LocalState local, PeerId peer, Collection<SentDocument> documents) {
-    for (SentDocument document : documents) {
-      local.put(
-          Space.REPLICATOR,
-          ascii(prefix(peer, document.collectionId()) + document.docId()),
-          document.isUpdated()
-              ? new byte[] {1}
-              : new ByteSink().octet(0).varint(document.leftSeq()).toBytes());
-    }
+    documents.forEach(
+        it -> of(peer, it.collectionId).put(local, it.docId, Map.entry(it.isUpdated, it.leftSeq)));
   }
 
   static void delete(LocalState local, PeerId peer, String collectionId, DocId docId) {
-    local.delete(Space.REPLICATOR, ascii(prefix(peer, collectionId) + docId.text()));
+    of(peer, collectionId).delete(local, docId.text());
   }
 
   /** Gives a peer the entries that another peer has in a snapshot, in several transactions. */
   static void copy(Database database, LocalState snapshot, PeerId from, PeerId to, String id) {
-    byte[] prefix = ascii(prefix(from, id));
-    byte[] next = prefix;
-    while (true) {
-      List<SentDocument> page = new ArrayList<>();
-      for (LocalState.Entry entry :
-          snapshot.list(Space.REPLICATOR, prefix, next, REMOVED_AT_ONCE)) {
-        String key = new String(entry.key(), StandardCharsets.US_ASCII);
-        page.add(decode(id, key.substring(prefix.length), entry.value()));
-        next = ascii(key + '\0');
-      }
-      if (page.isEmpty()) {
-        return;
-      }
-      ConflictRetry.OWN.commit(database, transaction -> put(transaction.local(), to, page));
-    }
+    of(from, id)
+        .forEachPage(
+            snapshot,
+            REMOVED_AT_ONCE,
+            page ->
+                ConflictRetry.OWN.commit(
+                    database,
+                    it ->
+                        page.forEach((docId, value) -> of(to, id).put(it.local(), docId, value))));
   }
 
   /** Removes the documents of some collections, in several transactions. */
   static void remove(Database database, PeerId peer, Collection<String> collectionIds) {
     for (String collectionId : collectionIds) {
-      byte[] prefix = ascii(prefix(peer, collectionId));
+
       boolean isMore = true;
       while (isMore) {
-        isMore = ConflictRetry.OWN.run(() -> removeSome(database, prefix));
+        isMore = ConflictRetry.OWN.run(() -> removeSome(database, of(peer, collectionId)));
       }
     }
   }
 
-  private static boolean removeSome(Database database, byte[] prefix) {
+  private static boolean removeSome(Database database, LocalTable<?, ?> table) {
     try (Transaction transaction = database.begin(false)) {
-      LocalState local = transaction.local();
-      List<LocalState.Entry> some = local.list(Space.REPLICATOR, prefix, REMOVED_AT_ONCE);
-      some.forEach(entry -> local.delete(Space.REPLICATOR, entry.key()));
+      int removed = table.deleteFirst(transaction.local(), REMOVED_AT_ONCE);
       transaction.commit();
-      return some.size() == REMOVED_AT_ONCE;
+      return removed == REMOVED_AT_ONCE;
     }
   }
 
-  private static String prefix(PeerId peer, String collectionId) {
-    return "d" + peer + '\0' + collectionId + '\0';
-  }
-
-  private static byte[] ascii(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
+  private static LocalTable<String, Map.Entry<Boolean, Long>> of(PeerId peer, String collectionId) {
+    return SENT.of(List.of(peer.toString(), collectionId));
   }
 
   /**

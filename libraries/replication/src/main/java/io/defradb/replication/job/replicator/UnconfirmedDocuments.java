@@ -4,11 +4,10 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.account.Reason;
+import io.defradb.db.local.GroupedTable;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
-import io.defradb.replication.gate.problem.ProblemCodec;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,8 +51,8 @@ final class UnconfirmedDocuments {
   /** Returns whether the peer has not stored the newest commits of a document. */
   boolean isMissing(DocId docId) {
     return peer != null
-        && (PeerEntries.PENDING.contains(transaction.local(), peer, docId.text())
-            || PeerEntries.REJECTED.contains(transaction.local(), peer, docId.text()));
+        && (PeerEntries.PENDING.of(peer).contains(transaction.local(), docId.text())
+            || PeerEntries.REJECTED.of(peer).contains(transaction.local(), docId.text()));
   }
 
   /** Returns the log position after which the commits of a pending document are unacknowledged. */
@@ -102,7 +101,7 @@ final class UnconfirmedDocuments {
       return 0;
     }
     String filter = state.filter(collectionId);
-    Map<String, String> scopes = PeerEntries.SCOPES.all(transaction.local(), peer, Bytes::toUtf8);
+    Map<String, String> scopes = PeerEntries.SCOPES.of(peer).all(transaction.local());
     List<Document> all = documents();
     if (isTruncated || !scopes.getOrDefault(collectionId, filter).equals(filter)) {
       return 0;
@@ -139,9 +138,9 @@ final class UnconfirmedDocuments {
     return List.copyOf(found.values());
   }
 
-  private List<String> names(PeerEntries list, PeerId target) {
-    List<String> names = list.names(transaction.local(), target, "", READ_MAX);
-    isTruncated |= names.size() == READ_MAX && list != PeerEntries.UNAPPLIED;
+  private List<String> names(GroupedTable<PeerId, String, ?> list, PeerId target) {
+    List<String> names = list.of(target).keys(transaction.local(), null, READ_MAX);
+    isTruncated |= names.size() == READ_MAX && !list.equals(PeerEntries.UNAPPLIED);
     return names;
   }
 
@@ -153,7 +152,7 @@ final class UnconfirmedDocuments {
     Set<String> names = new HashSet<>();
     Map<String, Integer> counts = new TreeMap<>();
     for (List<Problem> problems :
-        PeerEntries.PROBLEMS.all(transaction.local(), target, ProblemCodec::decode).values()) {
+        PeerEntries.PROBLEMS.of(target).all(transaction.local()).values()) {
       for (Problem problem : problems) {
         if (problem.cause() == Problem.Cause.NOT_AUTHORIZED) {
           names.add(problem.docId());

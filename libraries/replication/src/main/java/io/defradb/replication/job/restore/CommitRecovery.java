@@ -1,7 +1,7 @@
 package io.defradb.replication.job.restore;
 
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
+import io.defradb.db.local.LocalState;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;

@@ -2,8 +2,8 @@ package io.defradb.replication.job.restore;
 
 import io.defradb.db.Catalog;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.db.retention.policy.Forgotten;
@@ -292,10 +292,7 @@ public record CommitReturn(
   private void warnOfSinks(CollectionVersion collection) {
     try (Transaction transaction = database.begin(true)) {
       if (collection.fields().stream().anyMatch(field -> field.crdt().isCounter())
-          && !transaction
-              .local()
-              .list(LocalState.Space.INGEST_POSITION, new byte[0], 1)
-              .isEmpty()) {
+          && RecordKind.SINK_POSITION.exists(transaction.local())) {
         LOG.atWarn()
             .addKeyValue("Collection", collection.name())
             .log(

@@ -1,14 +1,16 @@
 package io.defradb.replication.job.restore;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.LogPosition;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -25,21 +27,24 @@ import java.util.Optional;
  * </pre>
  */
 record RecoveryRecords(LocalState local) {
-  private static final String TARGET = "h";
-  private static final byte[] FIRST_START = {'b'};
-  private static final byte[] MEMBER = {'e'};
-  private static final byte[] CREATIONS = {'t'};
+  private static final LocalTable<String, Bytes> TARGETS =
+      LocalTable.of(RecordKind.RECOVERY_TARGET, Codec.UTF8, Codec.BYTES);
+  private static final LocalValue<Long> FIRST_START =
+      LocalValue.of(RecordKind.RECOVERY_POSITION, 'b', Codec.VARINT);
+  private static final LocalValue<Bytes> MEMBER =
+      LocalValue.of(RecordKind.RECOVERY_POSITION, 'e', Codec.BYTES);
+  private static final LocalValue<Long> CREATIONS =
+      LocalValue.of(RecordKind.RECOVERY_POSITION, 't', Codec.VARINT);
 
   /** Returns the position up to which this node has all commits that a target has from it. */
   Bytes position(PeerId peer, RecoveryState.Scope scope) {
-    byte[] position = local.get(Space.REPLICATOR, key(peer, scope));
-    return position == null ? Bytes.EMPTY : Bytes.wrap(position);
+    return TARGETS.get(local, key(peer, scope)).orElse(Bytes.EMPTY);
   }
 
   /** Sets the position in a target's log, and removes those of former scopes. */
   void setPosition(PeerId peer, RecoveryState.Scope scope, Bytes position) {
-    list(TARGET + peer + "/").forEach(old -> local.delete(Space.REPLICATOR, old.key()));
-    local.put(Space.REPLICATOR, key(peer, scope), position.unsafeArray());
+    TARGETS.startingWith(Codec.UTF8, peer + "/").clear(local);
+    TARGETS.put(local, key(peer, scope), position);
   }
 
   /**
@@ -47,56 +52,47 @@ record RecoveryRecords(LocalState local) {
    * older, so a hub that it meets for the first time need not list all that it has ever signed.
    */
   Bytes newestPosition() {
-    return list(TARGET).stream()
-        .map(entry -> Bytes.wrap(entry.value()))
+    return TARGETS.values(local).stream()
         .max(Comparator.comparing(LogPosition::time))
         .orElse(Bytes.EMPTY);
   }
 
   boolean hasPredecessors() {
-    return list(TARGET).stream().anyMatch(it -> Bytes.wrap(it.key()).toUtf8().contains("/"));
+    return TARGETS.keys(local).stream().anyMatch(key -> key.contains("/"));
   }
 
-  private List<LocalState.Entry> list(String prefix) {
-    return local.list(Space.REPLICATOR, Bytes.utf8(prefix).toArray());
-  }
-
-  private static byte[] key(PeerId peer, RecoveryState.Scope scope) {
+  private static String key(PeerId peer, RecoveryState.Scope scope) {
     String suffix = scope.isOwn() ? "" : "/" + scope.predecessors().size() + "/" + scope.number();
-    return Bytes.utf8(TARGET + peer + suffix).toArray();
+    return peer + suffix;
   }
 
   /** Returns the end of the log at the first start since the last recovery. */
   Optional<Long> firstStart() {
-    return read(FIRST_START).map(ByteSource::varint);
+    return FIRST_START.get(local);
   }
 
   void setFirstStart(long seq) {
-    local.put(Space.REPLICATOR, FIRST_START, new ByteSink().varint(seq).toBytes());
+    FIRST_START.set(local, seq);
   }
 
   void removeFirstStart() {
-    local.delete(Space.REPLICATOR, FIRST_START);
+    FIRST_START.delete(local);
   }
 
   /** Returns a member's position in its own log, followed by its {@link RestorePoint}. */
   Optional<ByteSource> member() {
-    return read(MEMBER);
+    return MEMBER.get(local).map(it -> new ByteSource(it.unsafeArray()));
   }
 
   void setMember(long examinedSeq, RestorePoint point) {
-    local.put(Space.REPLICATOR, MEMBER, point.write(new ByteSink().varint(examinedSeq)).toBytes());
+    MEMBER.set(local, Bytes.wrap(point.write(new ByteSink().varint(examinedSeq)).toBytes()));
   }
 
   long examinedCreations() {
-    return read(CREATIONS).map(ByteSource::varint).orElse(0L);
+    return CREATIONS.get(local).orElse(0L);
   }
 
   void setExaminedCreations(long seq) {
-    local.put(Space.REPLICATOR, CREATIONS, new ByteSink().varint(seq).toBytes());
-  }
-
-  private Optional<ByteSource> read(byte[] key) {
-    return Optional.ofNullable(local.get(Space.REPLICATOR, key)).map(ByteSource::new);
+    CREATIONS.set(local, seq);
   }
 }

@@ -9,7 +9,6 @@ import io.defradb.db.retention.keeper.Confirmation;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
 import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
@@ -247,7 +246,7 @@ public final class KeeperAudit implements ConnectionListener {
    */
   private boolean dialAbsent(Transaction transaction, CollectionVersion collection) {
     var records = new RetentionRecords(transaction, collection);
-    if (records.get(Figure.FEWEST_COPIES) == 0) {
+    if (!new Forgotten(transaction, collection).hasReliedOnSomeKeepers()) {
       return false;
     }
     List<PeerAddresses> absent =

@@ -2,8 +2,10 @@ package io.defradb.replication.job.retention;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.retention.keeper.Confirmation;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
 import io.defradb.db.retention.policy.RetentionRecords;
@@ -34,10 +36,13 @@ import org.slf4j.Logger;
 record KeeperConfirmations(Host host, Database database, Executor workers, Runnable onVoid) {
   private static final Logger LOG = Loggers.get("net");
 
+  /** By the peer ID and the collection ID, without a separator. */
+  private static final LocalTable<String, Bytes> POSITIONS =
+      LocalTable.of(RecordKind.KEEPER_POSITION, Codec.UTF8, Codec.BYTES);
+
   /** Returns whether a keeper has confirmed anything of a collection. */
   static boolean hasConfirmed(Transaction transaction, PeerId keeper, String collectionId) {
-    byte[] position = transaction.local().get(Space.RETENTION, positionKey(keeper, collectionId));
-    return position != null && position.length > 0;
+    return !position(transaction, keeper, collectionId).isEmpty();
   }
 
   /**
@@ -48,12 +53,9 @@ record KeeperConfirmations(Host host, Database database, Executor workers, Runna
   CompletionStage<Confirmation> ask(
       PeerAddresses keeper, ConfirmationRequest request, boolean areStored) {
     var offered = new BitSet();
-    byte[] position;
+    Bytes position;
     try (Transaction transaction = database.begin(true)) {
-      position =
-          transaction
-              .local()
-              .get(Space.RETENTION, positionKey(keeper.id(), request.collectionId()));
+      position = position(transaction, keeper.id(), request.collectionId());
       var progress = new PushProgress(transaction, keeper.id());
       for (int i = 0; i < request.claims().size() && areStored && !request.isPreview(); i++) {
         offered.set(
@@ -61,10 +63,7 @@ record KeeperConfirmations(Host host, Database database, Executor workers, Runna
       }
     }
     return new KeeperClient(host)
-        .send(
-            keeper,
-            new KeeperRequest.Confirm(
-                request, position == null ? Bytes.EMPTY : Bytes.wrap(position), offered))
+        .send(keeper, new KeeperRequest.Confirm(request, position, offered))
         .thenApplyAsync(
             in -> {
               ConfirmResponse response = ConfirmResponse.read(in, request.claims().size());
@@ -80,9 +79,7 @@ record KeeperConfirmations(Host host, Database database, Executor workers, Runna
 
   private void store(PeerId keeper, String collectionId, ConfirmResponse response) {
     try (Transaction transaction = database.begin(false)) {
-      transaction
-          .local()
-          .put(Space.RETENTION, positionKey(keeper, collectionId), response.position().toArray());
+      POSITIONS.put(transaction.local(), keeper + collectionId, response.position());
       CollectionVersion collection = transaction.catalog().activeById(collectionId).orElse(null);
       if (response.isRestored() && collection != null) {
         var records = new RetentionRecords(transaction, collection);
@@ -106,7 +103,7 @@ record KeeperConfirmations(Host host, Database database, Executor workers, Runna
     }
   }
 
-  private static byte[] positionKey(PeerId keeper, String collectionId) {
-    return Bytes.utf8("l" + keeper + collectionId).toArray();
+  private static Bytes position(Transaction transaction, PeerId keeper, String collectionId) {
+    return POSITIONS.get(transaction.local(), keeper + collectionId).orElse(Bytes.EMPTY);
   }
 }

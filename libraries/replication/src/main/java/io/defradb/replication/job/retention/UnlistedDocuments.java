@@ -3,8 +3,8 @@ package io.defradb.replication.job.retention;
 import io.defradb.db.Transaction;
 import io.defradb.db.retention.EvictionAudit;
 import io.defradb.db.retention.marker.Eviction.Custody;
+import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
-import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.replication.Sharing;
@@ -82,7 +82,7 @@ record UnlistedDocuments(DocumentReturns returns, CollectionVersion collection, 
   /** Returns whether the flows have changed, and do not send the whole collection down. */
   private boolean mayBeNarrower(Transaction transaction) {
     var records = new RetentionRecords(transaction, collection);
-    return records.get(Figure.READABLE_SINCE) > 0
+    return new Forgotten(transaction, collection).readableSince() > 0
         && !records.readable().equals(Optional.of(Sharing.UNFILTERED));
   }
 }

@@ -2,11 +2,11 @@ package io.defradb.replication.job.used;
 
 import io.defradb.cache.LruMap;
 import io.defradb.db.Database;
-import io.defradb.db.LocalState;
 import io.defradb.db.ReadListener;
 import io.defradb.db.Transaction;
-import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -14,6 +14,7 @@ import io.defradb.document.DocId;
 import io.defradb.replication.LoggedCollection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -24,8 +25,8 @@ import java.util.Set;
  * </pre>
  */
 final class RecentDocuments {
-  private static final byte[] KEY = {'u'};
-  private static final int VERSION = 1;
+  private static final LocalValue<Optional<Map.Entry<Long, List<String>>>> STORED =
+      LocalValue.of(RecordKind.RECENT_DOCUMENTS, Codec.VARINT.and(Codec.TEXTS).ifVersion(1));
 
   /** Maximum number of log entries that are searched for writes at a time. */
   private static final int ENTRIES_MAX = 2_000;
@@ -44,12 +45,10 @@ final class RecentDocuments {
   RecentDocuments(Transaction transaction, int documentsMax) {
     this.documentsMax = documentsMax;
     this.uses = new LruMap<>(documentsMax);
-    byte[] value = transaction.local().get(LocalState.Space.SUBSCRIPTION, KEY);
-    if (value != null && value[0] == VERSION) {
-      var in = new ByteSource(value);
-      in.octet();
-      position = in.varint();
-      for (DocId docId : in.list(next -> new DocId(next.text()))) {
+    var value = STORED.get(transaction.local()).flatMap(it -> it).orElse(null);
+    if (value != null) {
+      position = value.getKey();
+      for (DocId docId : value.getValue().stream().map(DocId::new).toList()) {
         transaction
             .commits()
             .collectionOf(docId)
@@ -106,10 +105,9 @@ final class RecentDocuments {
   int store(Database database) {
     Set<DocId> before = stored;
     if (!before.equals(uses.keySet())) {
-      var out = new ByteSink().octet(VERSION).varint(position).varint(uses.size());
-      uses.keySet().forEach(docId -> out.text(docId.text()));
+      List<String> docIds = uses.keySet().stream().map(DocId::text).toList();
       try (Transaction transaction = database.begin(false)) {
-        transaction.local().put(LocalState.Space.SUBSCRIPTION, KEY, out.toBytes());
+        STORED.set(transaction.local(), Optional.of(Map.entry(position, docIds)));
         transaction.commit();
       }
       stored = Set.copyOf(uses.keySet());

@@ -1,5 +1,6 @@
 package io.defradb.replication.protocol.push;
 
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.error.DefraException;
@@ -28,7 +29,7 @@ import org.slf4j.Logger;
 @SuppressWarnings("FutureReturnValueIgnored") // a commit whose retry fails stays pending
 final class CommitRetries {
   private static final Logger LOG = Loggers.get("net");
-  private static final int PENDING_MAX = 10_000;
+  private static final int PENDING_MAX = RecordKind.WAIT_FOR_BLOCKS.max();
 
   /** Maximum number of postponed commits; beyond it, the oldest ones are dropped. */
   private static final int POSTPONED_MAX = 10_000;

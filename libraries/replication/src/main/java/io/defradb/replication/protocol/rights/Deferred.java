@@ -1,7 +1,9 @@
 package io.defradb.replication.protocol.rights;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.document.DocId;
@@ -11,6 +13,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.RightsEntry;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,9 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 record Deferred(
     PeerId peer, String collectionId, DocId docId, @Nullable Cid commit, Bytes content) {
-  static final byte[] PREFIX = {'d'};
+  /** The entries by their keys, each after the epoch second at which it was stored. */
+  static final LocalTable<String, Map.Entry<Long, Deferred>> ALL =
+      LocalTable.keyed(
+          RecordKind.DEFERRED_RIGHTS,
+          Codec.UTF8,
+          key -> Codec.VARINT.and(new Codec<>(Deferred::write, in -> read(key, in))));
 
-  private static final int PEER_ENTRIES_MAX = 1_000;
+  private static final int PEER_ENTRIES_MAX = RecordKind.DEFERRED_RIGHTS.max() / 2; // of each kind
   private static final int COMMITS_MAX = 10_000;
   private static final int BYTES_MAX = 16 << 10;
   private static final Duration LIFETIME = Duration.ofDays(30);
@@ -40,18 +48,23 @@ record Deferred(
     return new Deferred(peer, entry.collectionId(), entry.docId(), null, Bytes.wrap(out.toBytes()));
   }
 
-  static Deferred decode(LocalState.Entry stored) {
-    String[] key = Bytes.wrap(stored.key()).toUtf8().substring(2).split("\0", -1);
-    var in = new ByteSource(stored.value());
-    in.varint();
+  private void write(ByteSink out) {
+    out.text(collectionId).prefixed(content);
+    if (commit != null) {
+      out.cid(commit);
+    }
+  }
+
+  private static Deferred read(String name, ByteSource in) {
+    String[] key = name.substring(1).split("\0", -1);
     String collectionId = in.text();
     Bytes content = in.prefixed();
     Cid commit = key[2].isEmpty() ? null : in.isAtEnd() ? Cid.fromText(key[2]) : in.cid();
     return new Deferred(PeerId.parse(key[0]), collectionId, new DocId(key[1]), commit, content);
   }
 
-  static boolean isExpired(LocalState.Entry stored, Instant now) {
-    return now.getEpochSecond() - new ByteSource(stored.value()).varint() > LIFETIME.toSeconds();
+  static boolean isExpired(long epochSecond, Instant now) {
+    return now.getEpochSecond() - epochSecond > LIFETIME.toSeconds();
   }
 
   RightsEntry rights() {
@@ -61,20 +74,16 @@ record Deferred(
 
   /** Stores this entry, unless a limit is reached. Any peer can deliver commits. */
   void put(LocalState local, Instant now) {
-    String kind = commit == null ? "dr" : "dc";
+    String kind = commit == null ? "r" : "c";
     String ofPeer = kind + peer + '\0';
-    byte[] key = bytes(ofPeer + docId + '\0' + (commit == null ? "" : local.mask().hide(commit)));
+    String key = ofPeer + docId + '\0' + (commit == null ? "" : local.mask().hide(commit));
     boolean isFull =
-        local.get(Space.RIGHTS, key) == null
-            && (local.count(Space.RIGHTS, bytes(ofPeer)) >= PEER_ENTRIES_MAX
-                || (commit != null && local.count(Space.RIGHTS, bytes(kind)) >= COMMITS_MAX));
+        !ALL.contains(local, key)
+            && (ALL.startingWith(Codec.UTF8, ofPeer).count(local) >= PEER_ENTRIES_MAX
+                || (commit != null
+                    && ALL.startingWith(Codec.UTF8, kind).count(local) >= COMMITS_MAX));
     if (!isFull && content.length() <= BYTES_MAX) {
-      var value = new ByteSink().varint(now.getEpochSecond()).text(collectionId).prefixed(content);
-      local.put(Space.RIGHTS, key, (commit == null ? value : value.cid(commit)).toBytes());
+      ALL.put(local, key, Map.entry(now.getEpochSecond(), this));
     }
-  }
-
-  private static byte[] bytes(String text) {
-    return Bytes.utf8(text).toArray();
   }
 }

@@ -1,8 +1,6 @@
 package io.defradb.replication.protocol.rights;
 
 import io.defradb.acp.DocumentRights;
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
 import io.defradb.db.Transaction;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.Origin;
@@ -16,10 +14,12 @@ import io.defradb.replication.gate.Offer;
 import io.defradb.replication.gate.RightsEntry;
 import io.defradb.replication.protocol.push.HeadFetcher;
 import io.defradb.schema.CollectionVersion;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Examines the {@link Deferred} entries in turn. It applies rights once their peer may change the
@@ -34,7 +34,7 @@ final class DeferredRetries {
   private final RightsReceiver receiver;
   private final Lookups lookups;
   private final Set<Object> fetching = ConcurrentHashMap.newKeySet();
-  private byte[] next = Deferred.PREFIX;
+  private @Nullable String last;
 
   DeferredRetries(RightsContext context, RightsReceiver receiver, Lookups lookups) {
     this.context = context;
@@ -61,22 +61,26 @@ final class DeferredRetries {
   /** Examines the next entries. Reads and writes the store. */
   synchronized void runRound(HeadFetcher fetcher) {
     try (Transaction transaction = context.database().begin(true)) {
-      List<LocalState.Entry> entries =
-          transaction.local().list(Space.RIGHTS, Deferred.PREFIX, next, ROUND_ENTRIES + 1);
-      next = entries.size() > ROUND_ENTRIES ? entries.get(ROUND_ENTRIES).key() : Deferred.PREFIX;
-      entries.stream().limit(ROUND_ENTRIES).forEach(entry -> examine(transaction, entry, fetcher));
+      var entries =
+          List.copyOf(Deferred.ALL.page(transaction.local(), last, ROUND_ENTRIES + 1).entrySet());
+      last = entries.size() > ROUND_ENTRIES ? entries.get(ROUND_ENTRIES - 1).getKey() : null;
+      entries.stream()
+          .limit(ROUND_ENTRIES)
+          .forEach(it -> examine(transaction, new Stored(it.getKey(), it.getValue()), fetcher));
     }
   }
 
-  private void examine(Transaction transaction, LocalState.Entry stored, HeadFetcher fetcher) {
-    Deferred deferred = Deferred.decode(stored);
+  private record Stored(String key, Map.Entry<Long, Deferred> value) {}
+
+  private void examine(Transaction transaction, Stored stored, HeadFetcher fetcher) {
+    Deferred deferred = stored.value.getValue();
     PeerId peer = deferred.peer();
     Cid commit = deferred.commit();
     CollectionVersion collection =
         transaction.catalog().activeById(deferred.collectionId()).orElse(null);
     if (collection == null
         || collection.policy() == null
-        || Deferred.isExpired(stored, context.clock().instant())
+        || Deferred.isExpired(stored.value.getKey(), context.clock().instant())
         || (commit != null && transaction.merger().isApplied(commit))) {
       remove(stored);
     } else if (commit == null && deferred.rights().rights().isClosed()) {
@@ -115,12 +119,12 @@ final class DeferredRetries {
   }
 
   /** Removes an entry, unless it was deferred again. */
-  private void remove(LocalState.Entry stored) {
+  private void remove(Stored stored) {
     context.write(
         Origin.LOCAL,
         transaction -> {
-          if (Arrays.equals(transaction.local().get(Space.RIGHTS, stored.key()), stored.value())) {
-            transaction.local().delete(Space.RIGHTS, stored.key());
+          if (Deferred.ALL.get(transaction.local(), stored.key).equals(Optional.of(stored.value))) {
+            Deferred.ALL.delete(transaction.local(), stored.key);
           }
         });
   }

@@ -1,15 +1,17 @@
 package io.defradb.replication.protocol.rights;
 
-import io.defradb.db.LocalState;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.ByteSink;
-import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.Origin;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
+import io.defradb.replication.PeerCodec;
 import io.defradb.replication.gate.Offer;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.reader.RightsPage;
@@ -37,6 +39,13 @@ import org.slf4j.Logger;
  */
 final class Follower {
   private static final Logger LOG = Loggers.get("net");
+  private static final LocalTable<PeerId, Position> POSITIONS =
+      LocalTable.of(
+          RecordKind.RIGHTS_POSITION,
+          PeerCodec.KEY,
+          new Codec<>(
+              (it, out) -> out.prefixed(it.hash).prefixed(it.position),
+              in -> new Position(in.prefixed(), in.prefixed())));
   private static final Backoff BACKOFF =
       Backoff.doubling(Duration.ofSeconds(5), Duration.ofMinutes(1));
 
@@ -59,6 +68,8 @@ final class Follower {
 
   /** The collections to request. Another hash makes the peer list all documents again. */
   private record Wanted(List<String> collectionIds, Bytes hash) {}
+
+  private record Position(Bytes hash, Bytes position) {}
 
   Follower(RightsContext context, RightsReceiver receiver, PeerId peer) {
     this.context = context;
@@ -110,9 +121,9 @@ final class Follower {
     if (!receiver.receiveChanges(peer, page.entries())) {
       throw new DefraException(ErrorCode.BUSY, "the peer's rights in the fleet have changed");
     }
-    byte[] value = new ByteSink().prefixed(wanted.hash).prefixed(page.position()).toBytes();
+    var reached = new Position(wanted.hash, page.position());
     if (page.position().length() > 0) { // a peer that offers nothing leaves no record
-      context.write(Origin.LOCAL, next -> next.local().put(LocalState.Space.RIGHTS, key(), value));
+      context.write(Origin.LOCAL, next -> POSITIONS.put(next.local(), peer, reached));
     }
     return completed(wanted, page.isMore());
   }
@@ -154,15 +165,10 @@ final class Follower {
   }
 
   private Bytes position(Transaction transaction, Wanted wanted) {
-    byte[] stored = transaction.local().get(LocalState.Space.RIGHTS, key());
-    if (stored == null) {
-      return Bytes.EMPTY;
-    }
-    var in = new ByteSource(stored);
-    return in.prefixed().equals(wanted.hash) ? in.prefixed() : Bytes.EMPTY;
-  }
-
-  private byte[] key() {
-    return Bytes.utf8("p" + peer).toArray();
+    return POSITIONS
+        .get(transaction.local(), peer)
+        .filter(it -> it.hash.equals(wanted.hash))
+        .map(Position::position)
+        .orElse(Bytes.EMPTY);
   }
 }

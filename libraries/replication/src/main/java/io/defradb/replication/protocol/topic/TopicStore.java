@@ -1,9 +1,9 @@
 package io.defradb.replication.protocol.topic;
 
-import io.defradb.db.LocalState;
-import io.defradb.db.LocalState.Space;
-import io.defradb.multiformats.Bytes;
-import java.util.Arrays;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalState;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.RecordKind;
 import java.util.List;
 
 /**
@@ -16,43 +16,40 @@ import java.util.List;
  * </pre>
  */
 enum TopicStore {
-  COLLECTIONS('c'),
-  DOCUMENTS('d');
+  COLLECTIONS(RecordKind.SUBSCRIBED_COLLECTION),
+  DOCUMENTS(RecordKind.SUBSCRIBED_DOCUMENT);
 
-  private static final byte[] SUBSCRIBED = {1};
-  private static final byte[] NEW_ONLY = {2};
+  private static final Codec<Boolean> IS_NEW_ONLY =
+      new Codec<>((it, out) -> out.octet(it ? 2 : 1), in -> in.octet() == 2);
 
-  private final char kind;
+  private final RecordKind kind;
 
-  TopicStore(char kind) {
+  TopicStore(RecordKind kind) {
     this.kind = kind;
   }
 
   void put(LocalState local, String id) {
-    local.put(Space.SUBSCRIPTION, key(id), SUBSCRIBED.clone());
+    table().put(local, id, false);
   }
 
   void putNewOnly(LocalState local, String id) {
-    local.put(Space.SUBSCRIPTION, key(id), NEW_ONLY.clone());
+    table().put(local, id, true);
   }
 
   boolean isNewOnly(LocalState local, String id) {
-    return Arrays.equals(local.get(Space.SUBSCRIPTION, key(id)), NEW_ONLY);
+    return table().get(local, id).orElse(false);
   }
 
   void remove(LocalState local, String id) {
-    byte[] key = key(id);
-    if (local.get(Space.SUBSCRIPTION, key) != null) {
-      local.delete(Space.SUBSCRIPTION, key);
-    }
+    table().remove(local, id);
   }
 
   boolean contains(LocalState local, String id) {
-    return local.get(Space.SUBSCRIPTION, key(id)) != null;
+    return table().contains(local, id);
   }
 
   int count(LocalState local) {
-    return local.count(Space.SUBSCRIPTION, key(""));
+    return table().count(local);
   }
 
   /** Returns the IDs in sorted order. */
@@ -66,13 +63,10 @@ enum TopicStore {
    * @param after the ID to continue after; empty: from the beginning
    */
   List<String> list(LocalState local, String after, int max) {
-    byte[] from = key(after.isEmpty() ? "" : after + '\0');
-    return local.list(Space.SUBSCRIPTION, key(""), from, max).stream()
-        .map(entry -> Bytes.wrap(entry.key()).toUtf8().substring(1))
-        .toList();
+    return table().keys(local, after, max);
   }
 
-  private byte[] key(String id) {
-    return Bytes.utf8(kind + id).toArray();
+  private LocalTable<String, Boolean> table() {
+    return LocalTable.of(kind, Codec.UTF8, IS_NEW_ONLY);
   }
 }

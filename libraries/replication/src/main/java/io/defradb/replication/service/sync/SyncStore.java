@@ -1,14 +1,19 @@
 package io.defradb.replication.service.sync;
 
 import io.defradb.crypto.PrivateKey;
+import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
+import io.defradb.db.local.Codec;
+import io.defradb.db.local.LocalTable;
+import io.defradb.db.local.LocalValue;
+import io.defradb.db.local.RecordKind;
 import io.defradb.embedded.sync.SyncSettings;
 import io.defradb.libp2p.Libp2p;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.peer.PeerKeys;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.job.follow.SyncRecords;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,31 +25,41 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 public final class SyncStore {
-  private final SyncRecords records;
+  private static final LocalValue<Bytes> PEER_KEY = LocalValue.of(RecordKind.PEER_KEY, Codec.BYTES);
+  private static final LocalTable<String, PeerId> PEERS =
+      LocalTable.of(
+          RecordKind.PEER_ADDRESS, Codec.UTF8, Codec.BYTES.map(PeerId::new, PeerId::bytes));
+
+  private final Database database;
 
   /** Uses the local state of a database. */
   public SyncStore(Database database) {
-    this.records = new SyncRecords(database);
+    this.database = database;
   }
 
   /**
    * Returns the peer key of the settings, or else the stored key, which the first call generates.
    */
   public PrivateKey peerKey(SyncSettings settings) {
-    Bytes configured = settings.peerKey();
-    if (configured == null && records.get("k").isEmpty()) {
-      records.put("k", Bytes.wrap(Libp2p.newKey()));
-      records.database().sync(); // peers and invitations are bound to the key
-    }
-    return PeerKeys.decodePrivate(configured == null ? records.get("k") : configured);
+    Bytes key =
+        Optional.ofNullable(settings.peerKey())
+            .or(() -> database.read(it -> PEER_KEY.get(it.local())))
+            .orElseGet(this::generateKey);
+    return PeerKeys.decodePrivate(key);
+  }
+
+  private Bytes generateKey() {
+    Bytes key = Bytes.wrap(Libp2p.newKey());
+    ConflictRetry.OWN.commit(database, it -> PEER_KEY.set(it.local(), key));
+    database.sync(); // peers and invitations are bound to the key
+    return key;
   }
 
   @Nullable PeerId peerAt(Multiaddr address) {
-    Bytes id = records.get("a" + address);
-    return id.isEmpty() ? null : new PeerId(id);
+    return database.read(it -> PEERS.get(it.local(), address.toString())).orElse(null);
   }
 
   void setPeerAt(Multiaddr address, PeerId peer) {
-    records.put("a" + address, peer.bytes());
+    ConflictRetry.OWN.commit(database, it -> PEERS.put(it.local(), address.toString(), peer));
   }
 }
