@@ -3,6 +3,7 @@ package io.defradb.node;
 import io.defradb.db.Database;
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Notice;
 import io.defradb.db.migrate.StrayLens;
 import io.defradb.error.DefraException;
 import io.defradb.replication.Warning;
@@ -51,7 +52,7 @@ record AccountMetrics(Supplier<@Nullable PeerServices> peers, Supplier<Database>
     Map<Labels, Long> counts = new HashMap<>();
     try {
       for (StrayLens stray : database.get().read(StrayLens::find)) {
-        counts.merge(labels(StrayLens.CAUSE, stray.collection()), 1L, Long::sum);
+        counts.merge(labels(Notice.STRAY_LENS.label(), stray.collection()), 1L, Long::sum);
       }
       return counts;
     } catch (DefraException unreadable) {

@@ -1,5 +1,6 @@
 package io.defradb.node;
 
+import io.defradb.db.account.Notice;
 import io.defradb.libp2p.protocol.bitswap.BitswapStats;
 import io.defradb.libp2p.protocol.gossipsub.GossipStats;
 import io.defradb.replication.PeerStatus;
@@ -65,7 +66,7 @@ final class PeerMetrics {
       replicators.put(
           MultiGauge.builder(MetricNames.REPLICATOR_PROBLEMS).register(page),
           PeerMetrics::problems);
-      for (Problem.Cause cause : Problem.Cause.values()) {
+      for (Notice cause : Notice.ofPeers().toList()) {
         count(
             MetricNames.PEER_PROBLEMS,
             Tags.of(MetricNames.CAUSE, cause.label()),

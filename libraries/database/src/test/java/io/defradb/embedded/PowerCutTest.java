@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NoticeStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -93,7 +93,7 @@ class PowerCutTest {
       write(database);
       assertThat(changes.next(Duration.ZERO)).isPresent();
       assertThat(changes.next(Duration.ZERO)).isEmpty();
-      List<AccountEntry> entries = database.runAlone(true, it -> new AccountStore(it).entries());
+      List<AccountEntry> entries = database.runAlone(true, it -> new NoticeStore(it).entries());
       assertThat(entries)
           .map(AccountEntry::text)
           .singleElement()

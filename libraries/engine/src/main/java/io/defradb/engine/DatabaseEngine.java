@@ -3,8 +3,8 @@ package io.defradb.engine;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.ExternalAccess;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.feed.FeedState;
@@ -118,7 +118,7 @@ public final class DatabaseEngine implements AutoCloseable {
     if (store.hasLostWrites()) {
       ConflictRetry.OWN.commit(
           database,
-          transaction -> new AccountStore(transaction).add(Reason.LOST_ON_DISK, "", 1, List.of()));
+          transaction -> new NoticeStore(transaction).add(Notice.LOST_ON_DISK, "", 1, List.of()));
       database.sync();
       store.forgetLostWrites();
     }

@@ -1,8 +1,8 @@
 package io.defradb.mqtt;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.local.Codec;
 import io.defradb.db.local.LocalState;
 import io.defradb.db.local.LocalTable;
@@ -59,7 +59,7 @@ final class KeptMessages {
   private final Kind kind;
 
   private final LocalState local;
-  private final AccountStore account;
+  private final NoticeStore account;
   private final LocalValue<Bytes> totals;
 
   /** The encoded messages by their numbers, because their bytes count towards the limit. */
@@ -73,7 +73,7 @@ final class KeptMessages {
   KeptMessages(Transaction transaction, Kind kind) {
     this.kind = kind;
     local = transaction.local();
-    account = new AccountStore(transaction);
+    account = new NoticeStore(transaction);
     totals = LocalValue.of(RecordKind.MQTT_TOTALS, kind.totals, Codec.BYTES);
     messages = LocalTable.of(RecordKind.MQTT_MESSAGE, kind.messages, Codec.U64, Codec.BYTES);
     Bytes stored = totals.get(local).orElse(null);
@@ -112,10 +112,10 @@ final class KeptMessages {
     if (kind == Kind.INCOMPLETE) {
       return;
     }
-    if (account.count(Reason.MQTT_REJECTED, collection) == 0) {
+    if (account.count(Notice.MQTT_REJECTED, collection) == 0) {
       FIRST_COUNTED.put(local, collection, newest);
     }
-    account.add(Reason.MQTT_REJECTED, collection, 1, List.of());
+    account.add(Notice.MQTT_REJECTED, collection, 1, List.of());
   }
 
   /**
@@ -166,10 +166,10 @@ final class KeptMessages {
   /** Deletes a message that is stored after all. The account no longer counts it. */
   void resolve(Rejection kept) {
     remove(kept.number());
-    long counted = account.count(Reason.MQTT_REJECTED, kept.collection());
+    long counted = account.count(Notice.MQTT_REJECTED, kept.collection());
     long first = FIRST_COUNTED.get(local, kept.collection()).orElse(Long.MAX_VALUE);
     if (kind == Kind.REJECTED && counted > 0 && kept.number() >= first) {
-      account.replace(Reason.MQTT_REJECTED, kept.collection(), counted - 1, List.of());
+      account.replace(Notice.MQTT_REJECTED, kept.collection(), counted - 1, List.of());
     }
   }
 

@@ -3,8 +3,8 @@ package io.defradb.mqtt;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.restore.BrokerSession;
 import io.defradb.fleet.mqtt.MqttSource;
 import io.defradb.fleet.mqtt.TopicFilter;
@@ -81,7 +81,7 @@ final class Subscriptions {
       }
       isLost = last != null && !last.filters().isEmpty();
       if (isLost) {
-        new AccountStore(transaction).add(Reason.MQTT_SESSION_LOST, "", 1, List.of());
+        new NoticeStore(transaction).add(Notice.MQTT_SESSION_LOST, "", 1, List.of());
       }
     }
     session.put(state);
@@ -164,7 +164,7 @@ final class Subscriptions {
           database,
           transaction -> {
             new StoredSession(transaction.local()).forgetEmptyStart();
-            new AccountStore(transaction).add(Reason.MQTT_SESSION_LOST, "", 1, List.of());
+            new NoticeStore(transaction).add(Notice.MQTT_SESSION_LOST, "", 1, List.of());
           });
     }
     return isDue;

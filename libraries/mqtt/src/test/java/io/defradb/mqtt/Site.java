@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.merge.Replica;
 import io.defradb.db.write.WriteRandom;
 import io.defradb.fleet.mqtt.MqttSource;
@@ -71,7 +71,7 @@ final class Site {
 
   /** Returns the reason and the count of each entry. */
   List<String> account() {
-    return database().read(it -> new AccountStore(it).entries()).stream()
+    return database().read(it -> new NoticeStore(it).entries()).stream()
         .map(entry -> entry.reason() + " " + entry.count())
         .toList();
   }

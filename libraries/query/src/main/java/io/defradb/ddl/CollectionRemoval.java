@@ -6,8 +6,8 @@ import io.defradb.db.Catalog;
 import io.defradb.db.DocumentCursor;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -186,9 +186,9 @@ final class CollectionRemoval {
   void recordLosses() {
     for (CollectionVersion collection : removed()) {
       if (!collection.isView()) {
-        new AccountStore(transaction)
+        new NoticeStore(transaction)
             .add(
-                Reason.COLLECTION_DROPPED,
+                Notice.COLLECTION_DROPPED,
                 collection.name(),
                 transaction.undelivered(collection, null));
       }

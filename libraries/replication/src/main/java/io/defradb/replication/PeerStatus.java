@@ -1,5 +1,6 @@
 package io.defradb.replication;
 
+import io.defradb.db.account.Notice;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +49,7 @@ public record PeerStatus(
         problems.stream()
             .anyMatch(
                 problem ->
-                    problem.cause() == Problem.Cause.CLONED_PEER
-                        || problem.cause() == Problem.Cause.WRONG_CLOCK);
+                    problem.cause() == Notice.CLONED_PEER || problem.cause() == Notice.WRONG_CLOCK);
     return isUnknown ? Math.max(1, lag) : lag;
   }
 

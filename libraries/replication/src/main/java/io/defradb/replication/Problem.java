@@ -1,6 +1,6 @@
 package io.defradb.replication;
 
-import java.util.Locale;
+import io.defradb.db.account.Notice;
 import java.util.StringJoiner;
 
 /**
@@ -13,67 +13,13 @@ import java.util.StringJoiner;
  * @param detail the cause and its remedy as a sentence. It never contains values of a document
  */
 public record Problem(
-    Cause cause, String collection, String docId, String field, String commit, String detail) {
-  /** The remedy of a {@link Cause#LOST_WRITE}. */
+    Notice cause, String collection, String docId, String field, String commit, String detail) {
+  /** The remedy of a {@link Notice#LOST_WRITE}. */
   public static final String LOST_WRITE_REMEDY =
       "Fetch the document with `p2p document sync` and write again. In a fleet, write a type that only flows up at a hub";
 
-  /** The kind of a problem. Its label is stored and sent to peers. */
-  public enum Cause implements WarningCause {
-    UNREACHABLE(Effect.UNDELIVERED),
-    OTHER_PEER(Effect.UNDELIVERED),
-    CLONED_PEER(Effect.UNDELIVERED),
-    WRONG_CLOCK(Effect.UNDELIVERED),
-    RELAY_LIMIT(Effect.UNDELIVERED),
-    PUSH_FAILED(Effect.UNDELIVERED),
-    MISSING_COLLECTION(Effect.UNDELIVERED),
-    MISSING_BLOCKS(Effect.UNDELIVERED),
-    NOT_AUTHORIZED(Effect.UNDELIVERED),
-    KEY_WAIT_FULL(Effect.UNDELIVERED),
-    INACTIVE_COLLECTION(Effect.UNAPPLIED),
-    MISSING_KEY(Effect.UNAPPLIED),
-    MISSING_FIELD(Effect.UNAPPLIED),
-    FIELD_KIND(Effect.UNAPPLIED),
-    MERGE_TYPE(Effect.UNAPPLIED),
-    LOST_WRITE(Effect.WARNING),
-    LOST_COMMIT(Effect.WARNING),
-    DELETED_DOCUMENT(Effect.WARNING),
-    EQUAL_DOCUMENT(Effect.WARNING),
-    UNIQUE_INDEX(Effect.WARNING);
-
-    private final Effect effect;
-
-    Cause(Effect effect) {
-      this.effect = effect;
-    }
-
-    public Effect effect() {
-      return effect;
-    }
-
-    @Override
-    public boolean isLasting() {
-      return this == UNIQUE_INDEX;
-    }
-
-    @Override
-    public String label() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
-
-  /** The consequence of a problem for the receiving node. */
-  public enum Effect {
-    /** It does not have the commit. */
-    UNDELIVERED,
-    /** It does not show the commit's values until its keys or its schema change. */
-    UNAPPLIED,
-    /** It has merged the commits by the rules, with a result that their author may not expect. */
-    WARNING
-  }
-
   /** Creates a problem of the connection, which concerns all documents. */
-  public static Problem ofConnection(Cause cause, String detail) {
+  public static Problem ofConnection(Notice cause, String detail) {
     return new Problem(cause, "", "", "", "", detail);
   }
 
@@ -82,7 +28,7 @@ public record Problem(
    * because earlier releases would take that for a failed push.
    */
   public boolean isErasure() {
-    return cause == Cause.DELETED_DOCUMENT && commit.isEmpty();
+    return cause == Notice.DELETED_AT_PEER && commit.isEmpty();
   }
 
   /** Returns the problem with the names that the sending node has for its place. */

@@ -2,6 +2,7 @@ package io.defradb.replication;
 
 import io.defradb.api.PublicApi;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Notice;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.migrate.StrayLens;
 import io.defradb.multiformats.Bytes;
@@ -47,7 +48,7 @@ public record Warning(
 
   /** Returns the warning as sentences for a status. */
   public String text() {
-    String unit = cause.equals(StrayLens.CAUSE) ? " version" : " document";
+    String unit = cause.equals(Notice.STRAY_LENS.label()) ? " version" : " document";
     return count
         + unit
         + (count == 1 ? "" : "s")

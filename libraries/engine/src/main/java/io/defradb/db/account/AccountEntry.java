@@ -40,6 +40,10 @@ public record AccountEntry(
     /** The write will never take effect at its destination. */
     LOST;
 
+    static State of(Notice reason) {
+      return valueOf(reason.severity().name());
+    }
+
     /** Returns {@code withheld} or {@code lost}. */
     public String label() {
       return name().toLowerCase(Locale.ROOT);
@@ -84,8 +88,8 @@ public record AccountEntry(
 
   /** Returns sentences that say what has happened, and what the operator can do. */
   public String remedy() {
-    return Reason.ofLabel(reason)
-        .map(Reason::remedy)
+    return Notice.ofAccount(reason)
+        .map(Notice::remedy)
         .orElse("A newer release has recorded this reason. Its status has the remedy.");
   }
 

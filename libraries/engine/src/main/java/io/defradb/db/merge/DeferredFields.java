@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -164,7 +165,7 @@ public final class DeferredFields {
         page = table.page(local, last, PAGE)) {
       for (Map.Entry<Key, List<Head>> entry : page.entrySet()) {
         last = entry.getKey();
-        if (last.field.equals(skipped)) {
+        if (Objects.equals(last.field, skipped)) {
           last = last.lastOfField();
           break;
         }

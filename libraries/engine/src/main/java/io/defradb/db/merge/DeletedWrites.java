@@ -1,9 +1,9 @@
 package io.defradb.db.merge;
 
 import io.defradb.db.CommitReader;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
@@ -16,7 +16,7 @@ final class DeletedWrites {
   /** Examines a document that a merge has deleted. {@code heads} are its heads afterwards. */
   static void record(
       CommitReader commits,
-      AccountStore store,
+      NoticeStore store,
       CollectionVersion collection,
       DocId docId,
       List<Cid> heads) {
@@ -27,8 +27,8 @@ final class DeletedWrites {
       List<DocId> document = List.of(docId);
       // The response to a push may have recorded the loss already, with less knowledge.
       store.resolve(
-          isNew ? Reason.DELETED_DOCUMENT : Reason.DELETED_ID, collection.name(), document);
-      store.add(isNew ? Reason.DELETED_ID : Reason.DELETED_DOCUMENT, collection.name(), document);
+          isNew ? Notice.DELETED_DOCUMENT : Notice.DELETED_ID, collection.name(), document);
+      store.add(isNew ? Notice.DELETED_ID : Notice.DELETED_DOCUMENT, collection.name(), document);
     }
   }
 }

@@ -6,7 +6,7 @@ import io.defradb.dag.BlockCodec;
 import io.defradb.db.Catalog;
 import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CommitList;
 import io.defradb.db.keys.ColumnFamilies;
@@ -60,7 +60,7 @@ final class MergeSource {
     this.overlay = target.overlay();
     this.blocks = target.blocks();
     this.catalog = target.catalog();
-    this.pruned = new PrunedBlocks(target.markers(), new AccountStore(local, blocks::log));
+    this.pruned = new PrunedBlocks(target.markers(), new NoticeStore(local, blocks::log));
     this.stored = stored;
     this.own = target.commits();
     this.local = local;

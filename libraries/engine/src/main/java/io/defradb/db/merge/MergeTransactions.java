@@ -7,8 +7,8 @@ import io.defradb.db.Database;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -145,8 +145,8 @@ final class MergeTransactions {
                       .begin(transaction, peerId, rejections)
                       .admit(request, collection, rights),
                   () ->
-                      new AccountStore(transaction)
-                          .add(Reason.COUNTER_INEXACT, collection.name(), List.of(docId)));
+                      new NoticeStore(transaction)
+                          .add(Notice.COUNTER_INEXACT, collection.name(), List.of(docId)));
       rights.requireComplete();
       if (outcome instanceof MergeOutcome.Applied) {
         transaction.commit();

@@ -5,7 +5,7 @@ import io.defradb.dag.DagLink;
 import io.defradb.db.CommitAdmission;
 import io.defradb.db.CommitReader;
 import io.defradb.db.MergeOutcome;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.CollectionApplier;
 import io.defradb.db.identity.Generations;
@@ -160,7 +160,7 @@ final class PlannedMerge {
           case DELETE ->
               DeletedWrites.record(
                   reader,
-                  new AccountStore(local, target.blocks()::log),
+                  new NoticeStore(local, target.blocks()::log),
                   commit.collection(),
                   docId,
                   document.state().heads().cids());

@@ -1,8 +1,8 @@
 package io.defradb.db.merge;
 
 import io.defradb.dag.Block;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.marker.ForgottenCommits;
@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class PrunedBlocks {
   private final Markers markers;
-  private final AccountStore account;
+  private final NoticeStore account;
 
   /** The removed blocks of the selected document; {@code null} if none is selected. */
   private @Nullable ForgottenCommits forgotten;
 
-  PrunedBlocks(Markers markers, AccountStore account) {
+  PrunedBlocks(Markers markers, NoticeStore account) {
     this.markers = markers;
     this.account = account;
   }
@@ -121,7 +121,7 @@ final class PrunedBlocks {
     } else if (commits > 0) {
       selected.markers().put(eviction.withParts(stages));
       if (eviction.state() != Eviction.State.RETURNING_IN_PARTS) {
-        account.add(Reason.PARTLY_RETURNED, collection.name(), List.of(selected.markers().docId()));
+        account.add(Notice.PARTLY_RETURNED, collection.name(), List.of(selected.markers().docId()));
       }
     }
   }
@@ -130,10 +130,10 @@ final class PrunedBlocks {
   void endReturn(CollectionVersion collection, DocumentMarkers document, Eviction marker) {
     document.delete(MarkerIndex.EVICTION);
     if (marker.state() == Eviction.State.RETURNING_IN_PARTS) {
-      account.subtract(Reason.PARTLY_RETURNED, collection.name(), List.of(document.docId()));
+      account.subtract(Notice.PARTLY_RETURNED, collection.name(), List.of(document.docId()));
     }
     if (marker.isLost()) {
-      account.subtract(Reason.KEEPER_LOST, collection.name(), List.of(document.docId()));
+      account.subtract(Notice.KEEPER_LOST, collection.name(), List.of(document.docId()));
     }
   }
 }

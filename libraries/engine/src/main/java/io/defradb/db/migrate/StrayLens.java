@@ -2,6 +2,7 @@ package io.defradb.db.migrate;
 
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.local.Codec;
 import io.defradb.db.local.LocalTable;
 import io.defradb.db.local.RecordKind;
@@ -25,8 +26,6 @@ import java.util.Map;
  * @param patched the name of the type for which the lens was given
  */
 public record StrayLens(String collection, String versionId, String patched) {
-  /** The label of the warning. */
-  public static final String CAUSE = "stray_lens";
 
   private static final LocalTable<String, Boolean> INTENDED =
       LocalTable.of(RecordKind.INTENDED_LENS, Codec.TEXT, Codec.EMPTY.after(1));
@@ -92,6 +91,10 @@ public record StrayLens(String collection, String versionId, String patched) {
   /** Writes the warning to the log. */
   public void log() {
     Loggers.get("db")
-        .warn("A version of {} has a stray lens ({}): {}", collection, CAUSE, detail());
+        .warn(
+            "A version of {} has a stray lens ({}): {}",
+            collection,
+            Notice.STRAY_LENS.label(),
+            detail());
   }
 }

@@ -4,8 +4,8 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.retention.keeper.Claim;
 import io.defradb.db.retention.keeper.ConfirmationRequest;
@@ -40,8 +40,8 @@ import org.slf4j.Logger;
  */
 public final class EvictionAudit {
   /** The reasons of the account that an audit records. */
-  static final Set<Reason> REASONS =
-      Set.of(Reason.KEEPER_LOST, Reason.KEEPER_UNREACHABLE, Reason.KEEPER_UNVERIFIED);
+  static final Set<Notice> REASONS =
+      Set.of(Notice.KEEPER_LOST, Notice.KEEPER_UNREACHABLE, Notice.KEEPER_UNVERIFIED);
 
   private static final Logger LOG = Loggers.get("db");
   private static final int EXAMINED_MAX = 65_536;
@@ -120,10 +120,10 @@ public final class EvictionAudit {
 
   /** Returns the entries of the account that audits of a collection have recorded, as sentences. */
   static List<String> findings(Transaction transaction, CollectionVersion collection) {
-    return new AccountStore(transaction)
+    return new NoticeStore(transaction)
         .entries().stream()
             .filter(entry -> entry.collection().equals(collection.name()))
-            .filter(entry -> Reason.ofLabel(entry.reason()).filter(REASONS::contains).isPresent())
+            .filter(entry -> Notice.ofAccount(entry.reason()).filter(REASONS::contains).isPresent())
             .map(AccountEntry::text)
             .toList();
   }
@@ -254,7 +254,7 @@ public final class EvictionAudit {
     result.forEach(
         (docId, custody) -> {
           missing += custody == Custody.KEPT || custody == Custody.LEFT ? 0 : 1;
-          if (custody == Custody.UNCONFIRMED && unconfirmed++ < AccountStore.NAMED_MAX) {
+          if (custody == Custody.UNCONFIRMED && unconfirmed++ < NoticeStore.NAMED_MAX) {
             samples.add(docId);
           }
         });
@@ -284,9 +284,9 @@ public final class EvictionAudit {
         }
       }
     }
-    var account = new AccountStore(transaction);
-    account.subtract(Reason.KEEPER_LOST, collection.name(), found);
-    account.add(Reason.KEEPER_LOST, collection.name(), lost);
+    var account = new NoticeStore(transaction);
+    account.subtract(Notice.KEEPER_LOST, collection.name(), found);
+    account.add(Notice.KEEPER_LOST, collection.name(), lost);
     if (!lost.isEmpty()) {
       new RetentionRecords(transaction, collection).add(Figure.MISSING_DOCUMENTS, lost.size());
       transaction.afterCommit(
@@ -322,8 +322,8 @@ public final class EvictionAudit {
             }
           }
           records.set(Figure.MISSING_DOCUMENTS, missing);
-          new AccountStore(transaction)
-              .replace(Reason.KEEPER_UNREACHABLE, collection.name(), unconfirmed, samples);
+          new NoticeStore(transaction)
+              .replace(Notice.KEEPER_UNREACHABLE, collection.name(), unconfirmed, samples);
           judgeExpired(transaction, records);
         });
     return missing > 0;
@@ -340,12 +340,12 @@ public final class EvictionAudit {
       return;
     }
     boolean isDoubtful = isWitnessLost || isOldestLost;
-    var account = new AccountStore(transaction);
+    var account = new NoticeStore(transaction);
     if (isDoubtful && records.get(Figure.UNMARKED_UNTIL) > 0) {
       long expired = Math.max(0, records.get(Figure.EVICTED_DOCUMENTS) - markers);
-      account.replace(Reason.KEEPER_UNVERIFIED, collection.name(), expired, List.of());
+      account.replace(Notice.KEEPER_UNVERIFIED, collection.name(), expired, List.of());
     } else if (records.get(Figure.FEWEST_COPIES) == 0) {
-      account.replace(Reason.KEEPER_UNVERIFIED, collection.name(), 0, List.of());
+      account.replace(Notice.KEEPER_UNVERIFIED, collection.name(), 0, List.of());
     }
   }
 }

@@ -2,9 +2,9 @@ package io.defradb.db.retention;
 
 import io.defradb.db.CommitReader.Tip;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
@@ -118,9 +118,9 @@ final class Execution {
       if (isUnconfirmed) {
         records.set(Figure.UNMARKED_UNTIL, epochSecond);
         removal.deleteKeys(Set.copyOf(evicted));
-        new AccountStore(transaction)
+        new NoticeStore(transaction)
             .add(
-                Reason.DROPPED_UNCONFIRMED,
+                Notice.DROPPED_UNCONFIRMED,
                 collection.name(),
                 transaction.undelivered(collection, evicted));
       } else if (selection.policy.connector().isEmpty()) {

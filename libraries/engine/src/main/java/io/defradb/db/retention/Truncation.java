@@ -3,8 +3,8 @@ package io.defradb.db.retention;
 import io.defradb.acp.DocumentAccess;
 import io.defradb.acp.Principal;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.ingest.VersionEntries;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.retention.marker.Eviction;
@@ -151,8 +151,8 @@ record Truncation(RetentionContext context, CollectionVersion collection) {
         removed.add(docId);
       }
     }
-    new AccountStore(transaction)
-        .add(Reason.DROPPED_UNCONFIRMED, current.name(), transaction.undelivered(current, removed));
+    new NoticeStore(transaction)
+        .add(Notice.DROPPED_UNCONFIRMED, current.name(), transaction.undelivered(current, removed));
     context.peers().forget(transaction, current, removed);
     transaction.noteLostStates(current.collectionId());
     var records = new RetentionRecords(transaction, current);

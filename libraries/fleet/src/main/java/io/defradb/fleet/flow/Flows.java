@@ -2,6 +2,7 @@ package io.defradb.fleet.flow;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
+import io.defradb.db.account.Notice;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.event.EventBus;
 import io.defradb.fleet.MemberAccount;
@@ -254,9 +255,9 @@ public final class Flows implements AutoCloseable {
     for (PeerId hub : now.connected()) {
       for (Problem problem : services.pushProblems(hub)) {
         SyncProblem described = new PeerProblems(hub.toString()).of(problem);
-        if (problem.cause().effect() == Problem.Effect.WARNING) {
+        if (problem.cause().isHarmless()) {
           warnings.add(described);
-        } else if (problem.cause() != Problem.Cause.UNREACHABLE
+        } else if (problem.cause() != Notice.UNREACHABLE
             && (problem.docId().isEmpty() || account.unconfirmed() > 0)) { // else acknowledged
           problems.add(described);
         }
@@ -313,7 +314,7 @@ public final class Flows implements AutoCloseable {
     return Math.max(
         hub.refusedDocuments(),
         hub.problems().stream()
-            .filter(problem -> problem.cause() == Problem.Cause.NOT_AUTHORIZED)
+            .filter(problem -> problem.cause() == Notice.NOT_AUTHORIZED)
             .count());
   }
 

@@ -3,6 +3,7 @@ package io.defradb.fleet.flow;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.local.Codec;
 import io.defradb.db.local.LocalTable;
 import io.defradb.db.local.RecordKind;
@@ -122,7 +123,7 @@ final class HubPushes {
           problems.add(
               new PeerProblems(hub.id().toString())
                   .of(
-                      "invalid_filter",
+                      Notice.INVALID_FILTER,
                       flow.getKey(),
                       "",
                       "the filter does not fit: " + mismatch.getMessage()));

@@ -1,6 +1,7 @@
 package io.defradb.fleet.flow;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.policy.RetentionPolicy;
 import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.db.retention.policy.RetentionRecords;
@@ -9,7 +10,6 @@ import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.changes.PullRequest;
@@ -174,8 +174,7 @@ final class HubSession implements FollowerListener {
 
   List<SyncProblem> problems() {
     return watch.isSilent()
-        ? List.of(
-            describer.of(Problem.Cause.UNREACHABLE.label(), "", "", "the hub does not respond"))
+        ? List.of(describer.of(Notice.UNREACHABLE, "", "", "the hub does not respond"))
         : problems;
   }
 
@@ -275,7 +274,7 @@ final class HubSession implements FollowerListener {
   @Override
   public boolean applied(
       List<FollowedCollection> collections, PullPage page, List<SyncProblem> failures, long round) {
-    String missing = Problem.Cause.MISSING_COLLECTION.label();
+    Notice missing = Notice.MISSING_COLLECTION;
     List<SyncProblem> found = new ArrayList<>(pushProblems);
     Set<String> unknown = names();
     for (int i = 0; i < collections.size(); i++) {
@@ -285,7 +284,7 @@ final class HubSession implements FollowerListener {
       if (!part.error().isEmpty()) {
         found.add(
             describer.of(
-                "invalid_filter", name, "", "the hub cannot use the filter: " + part.error()));
+                Notice.INVALID_FILTER, name, "", "the hub cannot use the filter: " + part.error()));
       } else if (context.plan().get().pushed().containsKey(name) && !part.isAccepted()
           || collections.get(i).isPulled() && !part.isListed()) {
         found.add(

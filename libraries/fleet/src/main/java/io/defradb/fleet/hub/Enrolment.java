@@ -1,6 +1,6 @@
 package io.defradb.fleet.hub;
 
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Invitation;
@@ -315,7 +315,7 @@ public final class Enrolment {
    * @param recordLoss runs in the transaction that stores the revocation
    */
   public synchronized void revoke(
-      Member member, boolean keepsCommits, Consumer<AccountStore> recordLoss) {
+      Member member, boolean keepsCommits, Consumer<NoticeStore> recordLoss) {
     requireRevocable(member, keepsCommits);
     FleetState state = records.require();
     Instant time =

@@ -106,8 +106,7 @@ record Health(State state, @Nullable MemberReport report, List<String> findings)
             + (isConnected ? "" : ", and it is not connected to this hub")
             + "; `defradb client p2p compare` shows whether it has the same documents");
     pushProblems.forEach(problem -> findings.add(problem.text()));
-    boolean isFailing =
-        pushProblems.stream().anyMatch(it -> it.cause().effect() != Problem.Effect.WARNING);
+    boolean isFailing = pushProblems.stream().anyMatch(it -> !it.cause().isHarmless());
     return new Health(isFailing ? State.FAILING : State.UNKNOWN, null, findings);
   }
 }

@@ -1,7 +1,7 @@
 package io.defradb.fleet.service;
 
 import io.defradb.acp.Principal;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.Confirmation;
@@ -297,7 +297,7 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     member.enrolment.requireRevocable(revoked, keepsCommits);
     List<Stranding> strandings = strandings(state).ofRevocation(revoked);
     confirmation.check(strandings);
-    Consumer<AccountStore> recordLoss =
+    Consumer<NoticeStore> recordLoss =
         strandings.stream().anyMatch(it -> it.documents() > 0)
             ? strandings(state).lossOf(revoked)
             : account -> {};

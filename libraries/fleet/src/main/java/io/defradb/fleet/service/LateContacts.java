@@ -1,6 +1,7 @@
 package io.defradb.fleet.service;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.fleet.hub.MemberHistory;
@@ -14,7 +15,6 @@ import io.defradb.fleet.state.FleetStore;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.LogBatch;
 import io.defradb.replication.LoggedCollection;
-import io.defradb.replication.Note;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -184,7 +184,7 @@ final class LateContacts implements AutoCloseable {
         .ifPresent(
             it ->
                 links.warn(
-                    Note.AFTER_REVOCATION,
+                    Notice.AFTER_REVOCATION,
                     it.name(),
                     Objects.requireNonNull(entry.docId()),
                     detail));

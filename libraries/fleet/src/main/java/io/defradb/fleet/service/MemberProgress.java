@@ -1,5 +1,6 @@
 package io.defradb.fleet.service;
 
+import io.defradb.db.account.Notice;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.fleet.flow.FlowStatus;
 import io.defradb.fleet.peer.RejectedException;
@@ -73,28 +74,32 @@ public final class MemberProgress {
     List<SyncProblem> problems = new ArrayList<>();
     member
         .unfinishedJoin()
-        .ifPresent(attempt -> problems.add(own("not_joined", attempt.problem())));
+        .ifPresent(attempt -> problems.add(own(Notice.NOT_JOINED, attempt.problem())));
     String error = member.follower.progress().error();
     if (!error.isEmpty()) {
-      problems.add(own("description_failed", "cannot apply " + error));
+      problems.add(own(Notice.DESCRIPTION_FAILED, "cannot apply " + error));
     }
     state()
         .map(member.reporter::ownProblems)
         .orElse(List.of())
-        .forEach(text -> problems.add(own("membership", text)));
+        .forEach(text -> problems.add(own(Notice.MEMBERSHIP, text)));
     problems.addAll(withHubNames(flows.problems()));
-    member.reporter.hubDelay().ifPresent(text -> problems.add(own("hub_behind", text)));
+    member.reporter.hubDelay().ifPresent(text -> problems.add(own(Notice.HUB_BEHIND, text)));
     return problems;
   }
 
   /** Returns the notes of the applied description, followed by the warnings of the flows. */
   public List<SyncProblem> warnings(FlowStatus flows) {
     List<SyncProblem> warnings = new ArrayList<>();
-    member.follower.progress().notes().forEach(note -> warnings.add(own("description_note", note)));
+    member
+        .follower
+        .progress()
+        .notes()
+        .forEach(note -> warnings.add(own(Notice.DESCRIPTION_NOTE, note)));
     state()
         .map(member.reporter.notices::notes)
         .orElse(List.of())
-        .forEach(note -> warnings.add(own("membership", note)));
+        .forEach(note -> warnings.add(own(Notice.MEMBERSHIP, note)));
     warnings.addAll(withHubNames(flows.warnings()));
     return warnings;
   }
@@ -105,13 +110,13 @@ public final class MemberProgress {
         .orElse(problems);
   }
 
-  private SyncProblem own(String cause, String message) {
+  private SyncProblem own(Notice cause, String message) {
     String name =
         state()
             .flatMap(FleetState::member)
             .map(Member::name)
             .orElse(member.membership.host().id().toString());
-    return new SyncProblem(name, cause, "", "", message);
+    return new SyncProblem(name, cause.label(), "", "", message);
   }
 
   private Optional<FleetState> state() {

@@ -5,9 +5,9 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.local.Codec;
 import io.defradb.db.local.LocalValue;
 import io.defradb.db.local.RecordKind;
@@ -102,15 +102,15 @@ final class OtherGroupWrites {
   /** Examines the whole log again when an entry has only documents that it cannot name. */
   private void recountIfNoneIsNamed() {
     List<AccountEntry> entries =
-        database.read(it -> new AccountStore(it).entries()).stream()
-            .filter(entry -> entry.reason().equals(Reason.OTHER_GROUP.label()))
+        database.read(it -> new NoticeStore(it).entries()).stream()
+            .filter(entry -> entry.reason().equals(Notice.OTHER_GROUP.label()))
             .toList();
     if (entries.stream().anyMatch(entry -> entry.samples().isEmpty())) {
       ConflictRetry.OWN.commit(
           database,
           it -> {
             for (AccountEntry entry : entries) {
-              new AccountStore(it).replace(Reason.OTHER_GROUP, entry.collection(), 0, List.of());
+              new NoticeStore(it).replace(Notice.OTHER_GROUP, entry.collection(), 0, List.of());
             }
             POSITION.delete(it.local());
           });
@@ -121,13 +121,13 @@ final class OtherGroupWrites {
     List<DocId> ended =
         database.read(
             transaction ->
-                new AccountStore(transaction)
-                    .named(Reason.OTHER_GROUP, name).stream()
+                new NoticeStore(transaction)
+                    .named(Notice.OTHER_GROUP, name).stream()
                         .filter(isForOthers(transaction, name, routing).negate())
                         .toList());
     if (!ended.isEmpty()) {
       ConflictRetry.OWN.commit(
-          database, it -> new AccountStore(it).resolve(Reason.OTHER_GROUP, name, ended));
+          database, it -> new NoticeStore(it).resolve(Notice.OTHER_GROUP, name, ended));
     }
   }
 
@@ -150,7 +150,7 @@ final class OtherGroupWrites {
           database,
           it -> {
             found.forEach(
-                (name, docIds) -> new AccountStore(it).add(Reason.OTHER_GROUP, name, docIds));
+                (name, docIds) -> new NoticeStore(it).add(Notice.OTHER_GROUP, name, docIds));
             POSITION.set(it.local(), batch.lastSeq());
           });
     }

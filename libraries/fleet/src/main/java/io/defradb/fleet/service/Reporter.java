@@ -1,6 +1,6 @@
 package io.defradb.fleet.service;
 
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.RetentionSummary;
 import io.defradb.embedded.sync.SyncProblem;
@@ -19,7 +19,6 @@ import io.defradb.fleet.state.FleetState;
 import io.defradb.fleet.state.FleetStore;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.Problem;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.replication.service.PeerNetwork;
 import java.time.Duration;
@@ -194,7 +193,7 @@ final class Reporter {
     List<SyncProblem> problems = new ArrayList<>(status.problems());
     problems.removeIf(
         problem ->
-            problem.cause().equals(Problem.Cause.UNREACHABLE.label())
+            problem.cause().equals(Notice.UNREACHABLE.label())
                 && membership
                     .presence(PeerId.parse(problem.peer()))
                     .filter(presence -> presence.since().isAfter(recently))
@@ -332,7 +331,7 @@ final class Reporter {
       MqttIntake running = intake;
       boolean rejects =
           Objects.requireNonNull(report.account()).entries().stream()
-              .anyMatch(it -> it.reason().equals(Reason.MQTT_REJECTED.label()));
+              .anyMatch(it -> it.reason().equals(Notice.MQTT_REJECTED.label()));
       exchange.samples.offer(running != null && rejects ? running.samples() : List.of());
       MemberReport marked = restored.mark(report);
       sent = report;
@@ -362,8 +361,7 @@ final class Reporter {
         links.database().commitCount(),
         links.database().storeFailure(),
         tasks.problem(),
-        links.countRejectedCommits(),
-        links.warnings());
+        links.countRejectedCommits());
   }
 
   /**

@@ -5,10 +5,10 @@ import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.NewestCommit;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.PendingDocuments;
-import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
@@ -80,7 +80,7 @@ final class RestoredAccount implements ReportMarks {
         transaction -> {
           last.entries().stream()
               .filter(entry -> entry.state() == AccountEntry.State.LOST)
-              .forEach(entry -> keep(entry, now, new AccountStore(transaction)));
+              .forEach(entry -> keep(entry, now, new NoticeStore(transaction)));
           lost.forEach(commit -> recordLoss(commit, last, now, transaction));
         });
     store.write(toChanges(mark.number()));
@@ -88,8 +88,8 @@ final class RestoredAccount implements ReportMarks {
   }
 
   /** Adds the documents of a lost entry that the restored entry lacks. */
-  private static void keep(AccountEntry entry, Account now, AccountStore account) {
-    Reason reason = Reason.ofLabel(entry.reason()).orElse(Reason.RESTORED_BACKLOG);
+  private static void keep(AccountEntry entry, Account now, NoticeStore account) {
+    Notice reason = Notice.ofAccount(entry.reason()).orElse(Notice.RESTORED_BACKLOG);
     List<DocId> named = account.named(reason, entry.collection());
     List<DocId> docIds =
         entry.samples().stream().map(DocId::new).filter(it -> !named.contains(it)).toList();
@@ -116,8 +116,8 @@ final class RestoredAccount implements ReportMarks {
                 docId -> transaction.commits().compositeHeads(docId).orElse(List.of()).isEmpty());
     List<DocId> docIds = Stream.concat(Stream.of(commit.docId()), gone).distinct().toList();
     long kept = count(now.entries(), List.of(), commit.reason(), collection);
-    new AccountStore(transaction)
-        .add(Reason.RESTORED_BACKLOG, collection, Math.max(reported - kept, docIds.size()), docIds);
+    new NoticeStore(transaction)
+        .add(Notice.RESTORED_BACKLOG, collection, Math.max(reported - kept, docIds.size()), docIds);
   }
 
   private static long count(

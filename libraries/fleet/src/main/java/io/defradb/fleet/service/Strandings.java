@@ -1,10 +1,10 @@
 package io.defradb.fleet.service;
 
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.NewestCommit;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.PendingDocuments;
-import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
@@ -78,7 +78,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
    * Returns the write that records as lost what a member's last report has as undelivered. A young
    * backlog counts only for an offline device, because a connected member is delivering it.
    */
-  Consumer<AccountStore> lossOf(Member revoked) {
+  Consumer<NoticeStore> lossOf(Member revoked) {
     MemberReport report = report(revoked.peer()).orElse(null);
     if (report == null) {
       return account -> {};
@@ -107,27 +107,27 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   }
 
   private static void recordLoss(
-      MemberReport report, boolean hasBacklog, Predicate<String> isGone, AccountStore store) {
+      MemberReport report, boolean hasBacklog, Predicate<String> isGone, NoticeStore store) {
     long unnamed = hasBacklog ? report.backlog() : 0;
     MemberAccount account = report.account();
     if (account != null) {
       for (PendingDocuments part : hasBacklog ? account.pending() : List.<PendingDocuments>of()) {
         if (isGone.test(part.collection())) {
           store.add(
-              Reason.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
+              Notice.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
         }
         unnamed -= part.count();
       }
       for (AccountEntry entry : account.entries()) {
         if (entry.state() == AccountEntry.State.WITHHELD) {
           List<DocId> samples = entry.samples().stream().map(DocId::new).toList();
-          store.add(Reason.REVOKED_BACKLOG, entry.collection(), entry.count(), samples);
+          store.add(Notice.REVOKED_BACKLOG, entry.collection(), entry.count(), samples);
           unnamed -= entry.isUnconfirmed() ? entry.count() : 0;
         }
       }
       unnamed = Math.max(0, unnamed) + account.acknowledgedWithheld();
     }
-    store.add(Reason.REVOKED_BACKLOG, "", unnamed, List.of());
+    store.add(Notice.REVOKED_BACKLOG, "", unnamed, List.of());
   }
 
   /** Returns the writes that a member withholds, and could still deliver while it is a member. */

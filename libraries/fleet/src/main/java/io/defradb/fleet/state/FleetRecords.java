@@ -1,7 +1,7 @@
 package io.defradb.fleet.state;
 
 import io.defradb.crypto.Signer;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.fleet.description.Description;
@@ -130,7 +130,7 @@ public final class FleetRecords {
   }
 
   /** Merges records, and stores the writes of {@code related} only together with a new record. */
-  public synchronized void merge(RecordBatch batch, Consumer<AccountStore> related) {
+  public synchronized void merge(RecordBatch batch, Consumer<NoticeStore> related) {
     merge(require().charter().fleetId(), batch, related);
   }
 
@@ -185,7 +185,7 @@ public final class FleetRecords {
     merge(fleetId, batch, account -> {});
   }
 
-  private void merge(Bytes fleetId, RecordBatch batch, Consumer<AccountStore> related) {
+  private void merge(Bytes fleetId, RecordBatch batch, Consumer<NoticeStore> related) {
     FleetState before = state().filter(it -> it.charter().fleetId().equals(fleetId)).orElse(null);
     Signed<Charter> charter = newestCharter(before, fleetId, batch.charter());
     FleetState base =

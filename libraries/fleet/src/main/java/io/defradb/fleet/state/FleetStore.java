@@ -3,7 +3,7 @@ package io.defradb.fleet.state;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.local.Codec;
 import io.defradb.db.local.LocalState;
 import io.defradb.db.local.LocalTable;
@@ -142,13 +142,13 @@ public record FleetStore(Database database) {
   }
 
   /** Applies changes, if there are any, in one transaction with the writes of {@code related}. */
-  public void write(List<Change> changes, Consumer<AccountStore> related) {
+  public void write(List<Change> changes, Consumer<NoticeStore> related) {
     if (!changes.isEmpty()) {
       ConflictRetry.OWN.commit(
           database,
           transaction -> {
             changes.forEach(change -> write(transaction.local(), change));
-            related.accept(new AccountStore(transaction));
+            related.accept(new NoticeStore(transaction));
           });
     }
     if (changes.stream().anyMatch(change -> change.table != Table.MEMBER)) {

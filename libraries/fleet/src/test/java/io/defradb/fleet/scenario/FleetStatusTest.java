@@ -7,7 +7,8 @@ import io.defradb.acp.Principal;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.Reason;
 import io.defradb.ddl.CollectionEditor;
 import io.defradb.document.DocId;
@@ -86,8 +87,7 @@ class FleetStatusTest {
     ConflictRetry.OWN.commit(
         node.replica().database(),
         transaction ->
-            new AccountStore(transaction)
-                .add(Reason.DROPPED_UNCONFIRMED, collection, 3, List.of()));
+            new NoticeStore(transaction).add(Notice.DROPPED_UNCONFIRMED, collection, 3, List.of()));
   }
 
   private void lose(SimulatedMember node) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberStatus.State;
@@ -67,7 +67,7 @@ class OtherGroupTest {
   @Test
   void givenMoreWritesThanAnEntryNames_whenAllAreDeleted_thenTheEntryEnds() {
     List<DocId> strays =
-        IntStream.rangeClosed(0, AccountStore.NAMED_MAX)
+        IntStream.rangeClosed(0, NoticeStore.NAMED_MAX)
             .mapToObj(
                 n ->
                     hub.replica()

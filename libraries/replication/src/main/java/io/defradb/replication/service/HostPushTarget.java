@@ -1,17 +1,17 @@
 package io.defradb.replication.service;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.account.Cure;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.Note;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.check.Inquiry;
 import io.defradb.replication.gate.pacing.FlowPacer;
-import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.job.antientropy.HeadExchange;
 import io.defradb.replication.job.replicator.PushTarget;
@@ -170,7 +170,7 @@ record HostPushTarget(
   }
 
   @Override
-  public void warn(Note cause, String collection, DocId docId, String detail) {
+  public void warn(Notice cause, String collection, DocId docId, String detail) {
     warnings.add(cause, collection, docId.text(), detail, Cure.NONE);
   }
 }

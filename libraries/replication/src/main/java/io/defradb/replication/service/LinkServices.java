@@ -3,6 +3,8 @@ package io.defradb.replication.service;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Cure;
+import io.defradb.db.account.Notice;
 import io.defradb.db.merge.Rejections;
 import io.defradb.db.retention.Retention;
 import io.defradb.ddl.SchemaImport;
@@ -12,10 +14,8 @@ import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
-import io.defradb.replication.Note;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Warning;
-import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.job.account.Accounting;
 import io.defradb.replication.job.antientropy.HeadReports;
 import io.defradb.replication.job.check.PeerChecks;
@@ -123,13 +123,13 @@ public final class LinkServices {
     pushing.memberWrites.onSigners(listener);
   }
 
-  /** Returns the warnings about received documents. Does not block. */
+  /** Returns the warnings about received documents. Uses the store. */
   public List<Warning> warnings() {
     return receiving.warnings.list();
   }
 
   /** Adds a document to a warning. Does not block. */
-  public void warn(Note cause, String collection, DocId docId, String detail) {
+  public void warn(Notice cause, String collection, DocId docId, String detail) {
     receiving.warnings.add(cause, collection, docId.text(), detail, Cure.NONE);
   }
 
@@ -287,7 +287,7 @@ public final class LinkServices {
     transport.close();
     network.run();
     context.close();
-    receiving.warnings.close();
+    receiving.warnings.flush();
     accounting.close();
   }
 }

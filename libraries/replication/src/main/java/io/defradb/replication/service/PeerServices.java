@@ -2,6 +2,7 @@ package io.defradb.replication.service;
 
 import io.defradb.crypto.PrivateKey;
 import io.defradb.db.Database;
+import io.defradb.db.account.Notice;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerId;
@@ -9,7 +10,6 @@ import io.defradb.libp2p.protocol.bitswap.BitswapStats;
 import io.defradb.libp2p.protocol.gossipsub.GossipStats;
 import io.defradb.libp2p.transport.websocket.UpgradedConnection;
 import io.defradb.logging.Loggers;
-import io.defradb.replication.Problem;
 import io.defradb.replication.Replication;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.job.antientropy.HeadExchange;
@@ -199,8 +199,8 @@ public final class PeerServices implements AutoCloseable {
   }
 
   /** See {@link PushLogReceiver#countProblems} and {@link ClonedPeers#count}. */
-  public long countProblems(Problem.Cause cause) {
-    return cause == Problem.Cause.CLONED_PEER
+  public long countProblems(Notice cause) {
+    return cause == Notice.CLONED_PEER
         ? links.pushing.clones.count()
         : links.receiving.receiver.countProblems(cause);
   }

@@ -11,12 +11,12 @@ import io.defradb.dag.Block;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.PeerInfo;
-import io.defradb.replication.Problem;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.changes.PullPage;
@@ -145,7 +145,7 @@ class EnforcedSharingTest {
         .singleElement()
         .satisfies(
             problem -> {
-              assertThat(problem.cause()).isEqualTo(Problem.Cause.NOT_AUTHORIZED);
+              assertThat(problem.cause()).isEqualTo(Notice.NOT_AUTHORIZED);
               assertThat(problem.text()).contains(revoked.did(), docId.text());
             });
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Notice;
 import io.defradb.db.account.Reason;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.db.erasure.ErasureStatus;
@@ -18,7 +19,6 @@ import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.replication.Problem;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.RetentionNodes;
 import io.defradb.replication.testing.SimulatedDisk;
@@ -531,7 +531,7 @@ class PeerErasureTest extends RetentionNodes {
     network.join("edge", "hub");
     run(120);
 
-    assertThat(hub.countProblems(Problem.Cause.DELETED_DOCUMENT)).isZero();
+    assertThat(hub.countProblems(Notice.DELETED_AT_PEER)).isZero();
     assertThat(edge.replication().account().entries())
         .containsExactly(AccountEntry.of(Reason.ERASED, READING, 1, List.of(last)));
   }

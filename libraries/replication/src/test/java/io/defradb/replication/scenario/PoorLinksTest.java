@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import io.defradb.db.DocumentWriter.EncryptionChoice;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.PeerReach;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
@@ -198,7 +199,7 @@ class PoorLinksTest {
     assertThat(network.sentBytes("edge")).isLessThan(1_500_000);
     assertThat(status().problems())
         .extracting(Problem::cause, Problem::docId)
-        .containsExactly(tuple(Problem.Cause.RELAY_LIMIT, large.text()));
+        .containsExactly(tuple(Notice.RELAY_LIMIT, large.text()));
     assertThat(status().lastFailure()).contains("128 KiB", large.text());
 
     DocId small = photo("small", 10);
@@ -238,9 +239,7 @@ class PoorLinksTest {
     photo("small", 10);
     run(20);
 
-    assertThat(status().problems())
-        .extracting(Problem::cause)
-        .containsExactly(Problem.Cause.OTHER_PEER);
+    assertThat(status().problems()).extracting(Problem::cause).containsExactly(Notice.OTHER_PEER);
     assertThat(status().lastFailure()).contains(hub.id().toString(), "/memory/hub");
   }
 
@@ -254,9 +253,7 @@ class PoorLinksTest {
     pair.home.replication().setReplicator(pair.peer.asTarget(false));
     run(5);
     PeerStatus behind = pair.home.replication().status().get(0);
-    assertThat(behind.problems())
-        .extracting(Problem::cause)
-        .containsExactly(Problem.Cause.WRONG_CLOCK);
+    assertThat(behind.problems()).extracting(Problem::cause).containsExactly(Notice.WRONG_CLOCK);
     assertThat(behind.lag()).isPositive();
 
     pair.peer.setClockOffset(Duration.ofDays(7));
@@ -273,9 +270,7 @@ class PoorLinksTest {
     clone.start();
     clone.host().connect(edge.addresses());
     run(2);
-    assertThat(status().problems())
-        .extracting(Problem::cause)
-        .containsExactly(Problem.Cause.CLONED_PEER);
+    assertThat(status().problems()).extracting(Problem::cause).containsExactly(Notice.CLONED_PEER);
     assertThat(status().lastFailure()).contains("same peer key", "/memory/hub", "/memory/clone");
     assertThat(status().lag()).isPositive();
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Notice;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.testing.ProtectedNotes;
 import io.defradb.replication.testing.SimulatedDisk;
 import io.defradb.replication.testing.SimulatedNode;
@@ -76,7 +76,7 @@ class RepeatedPushTest {
     run(60);
     assertThat(edge.replication().account().isEmpty()).isTrue();
     assertThat(edge.replication().status()).allMatch(it -> it.problems().isEmpty());
-    assertThat(hub.countProblems(Cause.DELETED_DOCUMENT)).isZero();
+    assertThat(hub.countProblems(Notice.DELETED_AT_PEER)).isZero();
   }
 
   private void assertLost(SimulatedNode node, DocId docId) {

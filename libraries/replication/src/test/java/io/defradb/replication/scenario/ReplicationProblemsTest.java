@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.defradb.acp.Principal;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.merge.DeferredChanges;
 import io.defradb.db.merge.PolicyMerges;
 import io.defradb.document.DocId;
@@ -15,7 +16,6 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.replication.DocumentDifference;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.problem.ProblemCodec;
 import io.defradb.replication.protocol.headexchange.UnappliedDocuments;
 import io.defradb.replication.protocol.rpc.RpcClient;
@@ -88,12 +88,12 @@ class ReplicationProblemsTest {
     return differences.join();
   }
 
-  private void assertProblem(Cause cause, DocId docId, String field) {
+  private void assertProblem(Notice cause, DocId docId, String field) {
     assertThat(status().problems())
         .extracting(Problem::cause, Problem::collection, Problem::docId, Problem::field)
         .contains(tuple(cause, "Reading", docId.text(), field));
     assertThat(status().lastFailure()).isNotNull();
-    assertThat(status().lag() > 0).isEqualTo(cause.effect() != Problem.Effect.WARNING);
+    assertThat(status().lag() > 0).isEqualTo(!cause.isHarmless());
   }
 
   private void assertClean() {
@@ -113,7 +113,7 @@ class ReplicationProblemsTest {
     DocId docId =
         edge.replica().create("Reading", "{\"n\":1}", new EncryptionChoice(false, Set.of("n")));
     replicate();
-    assertProblem(Cause.MISSING_KEY, docId, "n");
+    assertProblem(Notice.MISSING_KEY, docId, "n");
     assertThat(compare(edge, hub))
         .singleElement()
         .extracting(DocumentDifference::error)
@@ -123,11 +123,11 @@ class ReplicationProblemsTest {
     hub.kill();
     edge.kill();
     edge.start();
-    assertProblem(Cause.MISSING_KEY, docId, "n");
+    assertProblem(Notice.MISSING_KEY, docId, "n");
     hub.start();
     run(60);
-    assertProblem(Cause.MISSING_KEY, docId, "n");
-    assertThat(hub.countProblems(Cause.MISSING_KEY)).isPositive();
+    assertProblem(Notice.MISSING_KEY, docId, "n");
+    assertThat(hub.countProblems(Notice.MISSING_KEY)).isPositive();
 
     edge.kill();
     edge.setKeyExchange(true);
@@ -148,8 +148,8 @@ class ReplicationProblemsTest {
     create(edge, "{\"n\":2}");
     replicate();
     run(60);
-    assertProblem(Cause.KEY_WAIT_FULL, docId, "");
-    assertThat(hub.countProblems(Cause.KEY_WAIT_FULL)).isPositive();
+    assertProblem(Notice.KEY_WAIT_FULL, docId, "");
+    assertThat(hub.countProblems(Notice.KEY_WAIT_FULL)).isPositive();
     assertThat(hub.pendingCommits()).hasSize(1);
     assertThat(hub.replica().state().get("Reading")).as("plain commits pass").hasSize(1);
 
@@ -172,7 +172,7 @@ class ReplicationProblemsTest {
     run(3);
     assertThat(status().owedDocuments()).isEqualTo(41);
     assertThat(status().problems()).hasSize(10);
-    assertProblem(Cause.MISSING_FIELD, first, "site");
+    assertProblem(Notice.MISSING_FIELD, first, "site");
 
     extend(hub, "site: String");
     run(25);
@@ -199,9 +199,9 @@ class ReplicationProblemsTest {
     DocId created = create(edge, "{\"x\":" + value + "}");
     run(5);
 
-    assertProblem(Cause.FIELD_KIND, updated, "x");
-    assertProblem(Cause.FIELD_KIND, created, "x");
-    assertThat(hub.countProblems(Cause.FIELD_KIND)).isEqualTo(2);
+    assertProblem(Notice.FIELD_KIND, updated, "x");
+    assertProblem(Notice.FIELD_KIND, created, "x");
+    assertThat(hub.countProblems(Notice.FIELD_KIND)).isEqualTo(2);
     assertThat(digest(hub)).isNotEqualTo(digest(edge));
     assertThat(compare(edge, hub)).hasSize(2).allMatch(next -> next.error().contains("Field: x"));
     assertThat(compare(hub, edge)).hasSize(2).allMatch(next -> next.error().contains("Field: x"));
@@ -219,7 +219,7 @@ class ReplicationProblemsTest {
     "Float @crdt(type: pncounter), Int @crdt(type: pncounter), FIELD_KIND"
   })
   void givenAValueThatArrivedFirst_whenThePeerAddsAnotherField_thenTheProblemStays(
-      String here, String there, Cause cause) {
+      String here, String there, Notice cause) {
     extend(edge, "x: " + here);
     DocId docId = create(edge, "{\"x\":1.5}");
     replicate();
@@ -235,8 +235,8 @@ class ReplicationProblemsTest {
     extend(hub, "x: Int");
     edge.replica().update("Reading", docId, "{\"x\":1}");
     replicate();
-    assertProblem(Cause.MERGE_TYPE, docId, "x");
-    assertThat(hub.countProblems(Cause.MERGE_TYPE)).isOne();
+    assertProblem(Notice.MERGE_TYPE, docId, "x");
+    assertThat(hub.countProblems(Notice.MERGE_TYPE)).isOne();
   }
 
   @Test
@@ -263,7 +263,7 @@ class ReplicationProblemsTest {
     replicate();
     assertThat(status().problems())
         .extracting(Problem::cause, Problem::collection)
-        .containsExactly(tuple(Cause.MISSING_COLLECTION, "Alarm"));
+        .containsExactly(tuple(Notice.MISSING_COLLECTION, "Alarm"));
     assertThat(status().lag()).isOne();
 
     hub.replica().addSchema("type Alarm { n: Int }");
@@ -276,7 +276,7 @@ class ReplicationProblemsTest {
     setActive(false);
     DocId docId = create(edge, "{\"n\":1}");
     replicate();
-    assertProblem(Cause.INACTIVE_COLLECTION, docId, "");
+    assertProblem(Notice.INACTIVE_COLLECTION, docId, "");
 
     setActive(true);
     run(25);
@@ -302,12 +302,14 @@ class ReplicationProblemsTest {
     run(5);
     create(edge, "{\"x\":1}");
     run(5);
-    assertThat(subscriber.countProblems(Cause.MISSING_FIELD)).isOne();
+    assertThat(subscriber.countProblems(Notice.MISSING_FIELD)).isOne();
 
     edge.replication().deleteReplicator(hub.asTarget(false));
     edge.replication().setReplicator(subscriber.asTarget(false));
     run(5);
-    assertThat(status().problems()).extracting(Problem::cause).containsExactly(Cause.MISSING_FIELD);
+    assertThat(status().problems())
+        .extracting(Problem::cause)
+        .containsExactly(Notice.MISSING_FIELD);
   }
 
   @Test
@@ -324,7 +326,7 @@ class ReplicationProblemsTest {
     hub.start();
     hub.host().connect(edge.addresses());
     run(60);
-    assertProblem(Cause.MISSING_FIELD, docId, "x");
+    assertProblem(Notice.MISSING_FIELD, docId, "x");
   }
 
   @Test
@@ -336,9 +338,9 @@ class ReplicationProblemsTest {
     replicate();
     assertThat(status().problems())
         .extracting(Problem::cause, Problem::field)
-        .containsExactly(tuple(Cause.UNIQUE_INDEX, "number"));
+        .containsExactly(tuple(Notice.UNIQUE_INDEX, "number"));
     assertThat(status().lastFailure()).doesNotContain("secret");
-    assertThat(hub.countProblems(Cause.UNIQUE_INDEX)).isOne();
+    assertThat(hub.countProblems(Notice.UNIQUE_INDEX)).isOne();
     assertThat(hub.replica().state().get("Card")).hasSize(2);
   }
 
@@ -347,7 +349,7 @@ class ReplicationProblemsTest {
     create(hub, "{\"n\":1,\"stock\":20}");
     DocId docId = create(edge, "{\"n\":1,\"stock\":20}");
     replicate();
-    assertProblem(Cause.EQUAL_DOCUMENT, docId, "");
+    assertProblem(Notice.EQUAL_DOCUMENT, docId, "");
     replicate();
     assertThat(status().problems()).isEmpty();
   }
@@ -357,7 +359,7 @@ class ReplicationProblemsTest {
     hub.replica().delete("Reading", create(hub, "{\"n\":1}"));
     DocId docId = create(edge, "{\"n\":1}");
     replicate();
-    assertProblem(Cause.DELETED_DOCUMENT, docId, "");
+    assertProblem(Notice.DELETED_AT_PEER, docId, "");
   }
 
   @Test
@@ -368,7 +370,7 @@ class ReplicationProblemsTest {
     hub.replica().update("Reading", docId, "{\"n\":3}");
     edge.replica().update("Reading", docId, "{\"n\":4}");
     run(5);
-    assertProblem(Cause.LOST_WRITE, docId, "n");
+    assertProblem(Notice.LOST_WRITE, docId, "n");
 
     edge.replication().sync("Reading", List.of(docId.text()), Duration.ofSeconds(5));
     run(5);

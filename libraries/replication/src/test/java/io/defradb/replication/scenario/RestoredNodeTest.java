@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.defradb.db.DocumentWriter.EncryptionChoice;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Notice;
 import io.defradb.db.account.Reason;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.protocol.rights.RightsExchange;
 import io.defradb.replication.testing.PeerPair;
 import io.defradb.replication.testing.ProtectedNotes;
@@ -178,7 +178,7 @@ class RestoredNodeTest {
     run(60);
 
     assertThat(value(hub, "state")).isEqualTo("stopped");
-    assertThat(status().problems()).extracting(Problem::cause).containsExactly(Cause.LOST_WRITE);
+    assertThat(status().problems()).extracting(Problem::cause).containsExactly(Notice.LOST_WRITE);
   }
 
   @Test
@@ -312,7 +312,7 @@ class RestoredNodeTest {
     run(5);
 
     assertThat(edge.replica().state().get(ProtectedNotes.COLLECTION)).isEmpty();
-    assertThat(status().problems()).extracting(Problem::cause).containsExactly(Cause.LOST_COMMIT);
+    assertThat(status().problems()).extracting(Problem::cause).containsExactly(Notice.LOST_COMMIT);
   }
 
   @Test

@@ -1,10 +1,10 @@
 package io.defradb.replication.testing;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.FlowSettings;
-import io.defradb.replication.Note;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.Views;
@@ -80,5 +80,5 @@ public interface PlainTarget extends PushTarget {
   }
 
   @Override
-  default void warn(Note cause, String collection, DocId docId, String detail) {}
+  default void warn(Notice cause, String collection, DocId docId, String detail) {}
 }

@@ -6,6 +6,7 @@ import io.defradb.crdt.Delta;
 import io.defradb.crypto.KeyType;
 import io.defradb.crypto.PrivateKey;
 import io.defradb.dag.BlockCodec;
+import io.defradb.db.account.Notice;
 import io.defradb.db.erasure.Erasures;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.local.LocalRecordRules;
@@ -33,7 +34,6 @@ import io.defradb.libp2p.transport.memory.MemoryNetwork;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.PeerInfo;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.Replication;
 import io.defradb.replication.ReplicatorTarget;
 import io.defradb.replication.gate.OpenRules;
@@ -446,7 +446,7 @@ public class SimulatedNode {
     hasKeyExchange = isOn;
   }
 
-  public long countProblems(Cause cause) {
+  public long countProblems(Notice cause) {
     return running().services.countProblems(cause);
   }
 

@@ -1,7 +1,7 @@
 package io.defradb.simulation.judge;
 
+import io.defradb.db.account.Notice;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.simulation.world.Copy;
 import io.defradb.simulation.world.Member;
 import io.defradb.simulation.world.Type;
@@ -86,7 +86,7 @@ record Convergence(World world, Verdict verdict) {
   private static boolean hasNoteOfSummary(Member hub, Write write) {
     return hub.isSummarized(write.type(), write.docId())
         && hub.node.replication().warnings().stream()
-            .filter(it -> it.cause().equals(Cause.LOST_WRITE.label()))
+            .filter(it -> it.cause().equals(Notice.LOST_WRITE.label()))
             .anyMatch(it -> it.samples().contains(write.docId().text()));
   }
 

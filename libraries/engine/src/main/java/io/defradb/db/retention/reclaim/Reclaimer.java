@@ -2,8 +2,8 @@ package io.defradb.db.retention.reclaim;
 
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.feed.Feed;
 import io.defradb.db.keys.ColumnFamilies;
 import io.defradb.db.local.RecordKind;
@@ -139,9 +139,9 @@ public final class Reclaimer {
         .activeById(collectionId)
         .ifPresent(
             collection ->
-                new AccountStore(transaction)
+                new NoticeStore(transaction)
                     .add(
-                        Reason.ERASED,
+                        Notice.ERASED,
                         collection.name(),
                         transaction.lostByErasure(collection, docIds, issuer)));
   }

@@ -4,8 +4,8 @@ import io.defradb.dag.EncryptionBlock;
 import io.defradb.db.Catalog;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnloggedRights;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.UnseenConflicts;
 import io.defradb.db.apply.ApplyContext;
 import io.defradb.db.apply.Commit;
@@ -168,8 +168,8 @@ public final class Removal {
         removeState(collection, markers);
         new VersionEntries(transaction.local(), catalog.shortId(collectionId)).forgetDelete(docId);
         markers.delete(MarkerIndex.EVICTION);
-        new AccountStore(transaction)
-            .resolve(Reason.PARTLY_RETURNED, collection.name(), List.of(docId));
+        new NoticeStore(transaction)
+            .resolve(Notice.PARTLY_RETURNED, collection.name(), List.of(docId));
       }
       withdrawn.put(collectionId, collection);
       append(LogEntry.Kind.ERASURE, docId, collection.versionId());

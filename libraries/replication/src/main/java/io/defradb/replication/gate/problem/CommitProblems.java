@@ -7,6 +7,7 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.UnappliedField;
+import io.defradb.db.account.Notice;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.identity.InitialCounters;
 import io.defradb.db.local.Space;
@@ -20,7 +21,6 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.objects.mapping.TypeText;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.Inheritance;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -70,7 +70,7 @@ public record CommitProblems(
         && transaction.markers().erasedAt(collection.collectionId(), docId).isPresent()) {
       return List.of(
           new Problem(
-              Cause.DELETED_DOCUMENT,
+              Notice.DELETED_AT_PEER,
               collection.name(),
               docId.text(),
               "",
@@ -92,7 +92,7 @@ public record CommitProblems(
     if (transaction.catalog().activeById(collection.collectionId()).isEmpty()) {
       return List.of(
           problem(
-              Cause.INACTIVE_COLLECTION,
+              Notice.INACTIVE_COLLECTION,
               docId,
               "",
               cid,
@@ -126,7 +126,7 @@ public record CommitProblems(
             .findFirst()
             .orElse("");
     return problem(
-        Cause.MISSING_KEY,
+        Notice.MISSING_KEY,
         docId,
         field,
         cid,
@@ -168,16 +168,16 @@ public record CommitProblems(
     return switch (unapplied.reason()) {
       case MISSING ->
           problem(
-              Cause.MISSING_FIELD,
+              Notice.MISSING_FIELD,
               docId,
               field,
               unapplied.block(),
               "the receiving node lacks the field. Add it there");
       case MERGE_TYPE ->
-          problem(Cause.MERGE_TYPE, docId, field, unapplied.block(), OTHER_MERGE_TYPE);
+          problem(Notice.MERGE_TYPE, docId, field, unapplied.block(), OTHER_MERGE_TYPE);
       case KIND ->
           problem(
-              Cause.FIELD_KIND,
+              Notice.FIELD_KIND,
               docId,
               field,
               unapplied.block(),
@@ -197,7 +197,7 @@ public record CommitProblems(
                 ? context.keySet().stream().skip(1).collect(Collectors.joining(","))
                 : String.valueOf(context.get("Fields"));
     return new Problem(
-        Cause.UNIQUE_INDEX,
+        Notice.UNIQUE_INDEX,
         collection.name(),
         docId == null ? "" : docId.text(),
         fields,
@@ -214,7 +214,7 @@ public record CommitProblems(
       if (!isDeletion(cid) && !isReplacedByAuthor(cid, deletion.get())) {
         problems.add(
             problem(
-                Cause.DELETED_DOCUMENT,
+                Notice.DELETED_AT_PEER,
                 docId,
                 "",
                 isDeliveredBefore(deletion.get(), cid, sender, heads) ? cid : deletion.get(),
@@ -237,7 +237,7 @@ public record CommitProblems(
     if (!countedOnce.isEmpty()) {
       problems.add(
           problem(
-              Cause.EQUAL_DOCUMENT,
+              Notice.EQUAL_DOCUMENT,
               docId,
               String.join(",", countedOnce),
               other,
@@ -245,7 +245,7 @@ public record CommitProblems(
     } else if (!history.isEmpty() && history.get(0).op() == LogEntry.Op.UPDATE) {
       problems.add(
           problem(
-              Cause.EQUAL_DOCUMENT,
+              Notice.EQUAL_DOCUMENT,
               docId,
               "",
               other,
@@ -302,7 +302,7 @@ public record CommitProblems(
         && !isReplacedByAuthor(cid, conflict.other())) {
       problems.add(
           problem(
-              Cause.LOST_WRITE,
+              Notice.LOST_WRITE,
               docId,
               conflict.field(),
               conflict.other(),
@@ -393,7 +393,7 @@ public record CommitProblems(
   }
 
   private Problem problem(
-      Cause cause, @Nullable DocId docId, String field, Cid commit, String detail) {
+      Notice cause, @Nullable DocId docId, String field, Cid commit, String detail) {
     return new Problem(
         cause,
         collection.name(),

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.dag.Block;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.secret.FieldKeys;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
@@ -61,7 +62,7 @@ public final class MissingFieldKeys {
 
   private static Problem problem(CollectionVersion collection, FieldKeys.Missing key, Cid block) {
     return new Problem(
-        Problem.Cause.MISSING_KEY,
+        Notice.MISSING_KEY,
         collection.name(),
         key.docId().text(),
         key.field(),

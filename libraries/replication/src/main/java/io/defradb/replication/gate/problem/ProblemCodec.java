@@ -1,14 +1,13 @@
 package io.defradb.replication.gate.problem;
 
+import io.defradb.db.account.Notice;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.ipld.CborReader;
 import io.defradb.ipld.CborWriter;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -53,11 +52,11 @@ public final class ProblemCodec {
   }
 
   /** Returns the cause with a label. One that a later version has added is a failed push. */
-  private static Cause cause(String label) {
-    return Arrays.stream(Cause.values())
+  private static Notice cause(String label) {
+    return Notice.ofPeers()
         .filter(cause -> cause.label().equals(label))
         .findFirst()
-        .orElse(Cause.PUSH_FAILED);
+        .orElse(Notice.PUSH_FAILED);
   }
 
   private static String text(CborReader in) {

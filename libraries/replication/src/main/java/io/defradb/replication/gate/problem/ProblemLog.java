@@ -1,10 +1,10 @@
 package io.defradb.replication.gate.problem;
 
 import io.defradb.cache.LruMap;
+import io.defradb.db.account.Notice;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -28,9 +28,9 @@ public final class ProblemLog {
   private final LongSupplier nanoTime;
   private final Map<Seen, Boolean> seen = new LruMap<>(PROBLEMS_MAX);
   private final Map<Group, Long> loggedNanos = new HashMap<>();
-  private final Map<Cause, Long> counts = new EnumMap<>(Cause.class);
+  private final Map<Notice, Long> counts = new EnumMap<>(Notice.class);
 
-  private record Group(PeerId peer, Cause cause, String collection, String field) {}
+  private record Group(PeerId peer, Notice cause, String collection, String field) {}
 
   private record Seen(Group group, String docId, String commit) {}
 
@@ -43,7 +43,7 @@ public final class ProblemLog {
     if (admit(new Group(peer, problem.cause(), problem.collection(), problem.field()), problem)) {
       LOG.atWarn()
           .addKeyValue("Peer", peer)
-          .addKeyValue("Cause", problem.cause().label())
+          .addKeyValue("Notice", problem.cause().label())
           .addKeyValue("Error", problem.text())
           .log(message);
     }
@@ -67,7 +67,7 @@ public final class ProblemLog {
   }
 
   /** Returns the number of problems with a cause, including those that were not logged. */
-  public synchronized long count(Cause cause) {
+  public synchronized long count(Notice cause) {
     return counts.getOrDefault(cause, 0L);
   }
 }

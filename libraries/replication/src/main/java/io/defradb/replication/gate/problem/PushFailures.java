@@ -1,12 +1,12 @@
 package io.defradb.replication.gate.problem;
 
 import io.defradb.db.MergeOutcome;
+import io.defradb.db.account.Notice;
 import io.defradb.db.merge.Rejections;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.transport.LinkException;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.storage.KeyValueStore;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -35,26 +35,26 @@ public final class PushFailures {
     Matcher mergeType = MERGE_TYPE.matcher(text);
     if (mergeType.find()) {
       String field = Objects.requireNonNullElse(mergeType.group(1), "");
-      return new Problem(Cause.MERGE_TYPE, "", "", field, "", CommitProblems.OTHER_MERGE_TYPE);
+      return new Problem(Notice.MERGE_TYPE, "", "", field, "", CommitProblems.OTHER_MERGE_TYPE);
     }
     if ((failure instanceof DefraException known && known.code() == ErrorCode.FORBIDDEN)
         || text.contains(Rejections.MESSAGE)) {
-      return Problem.ofConnection(Cause.NOT_AUTHORIZED, text);
+      return Problem.ofConnection(Notice.NOT_AUTHORIZED, text);
     }
     if (text.contains(MergeOutcome.KeyWaitFull.MESSAGE)) {
       return Problem.ofConnection(
-          Cause.KEY_WAIT_FULL, text + ". Start both nodes with --kms pubsub");
+          Notice.KEY_WAIT_FULL, text + ". Start both nodes with --kms pubsub");
     }
     if (text.contains("collection not found")) {
-      return Problem.ofConnection(Cause.MISSING_COLLECTION, text + ". " + SAME_TYPE);
+      return Problem.ofConnection(Notice.MISSING_COLLECTION, text + ". " + SAME_TYPE);
     }
     return Problem.ofConnection(
-        text.contains("ipld: could not find") ? Cause.MISSING_BLOCKS : Cause.PUSH_FAILED, text);
+        text.contains("ipld: could not find") ? Notice.MISSING_BLOCKS : Notice.PUSH_FAILED, text);
   }
 
   /** Returns whether a push has failed because the receiver's disk is full. */
   public static boolean isFullDisk(Problem problem) {
-    return problem.cause() == Cause.PUSH_FAILED
+    return problem.cause() == Notice.PUSH_FAILED
         && problem.detail().contains(KeyValueStore.FULL_DISK);
   }
 
@@ -63,7 +63,7 @@ public final class PushFailures {
     String text = text(failure);
     if (failure instanceof DefraException known && known.code().isStoreFailure()) {
       return Problem.ofConnection(
-          Cause.UNREACHABLE, "this node cannot store the progress of the link: " + text);
+          Notice.UNREACHABLE, "this node cannot store the progress of the link: " + text);
     }
     return LinkException.find(failure)
         .map(
@@ -71,19 +71,19 @@ public final class PushFailures {
                 switch (link.reason()) {
                   case OTHER_PEER ->
                       Problem.ofConnection(
-                          Cause.OTHER_PEER,
+                          Notice.OTHER_PEER,
                           text
                               + ". Correct the address, or replace the replicator if the node has a"
                               + " new key");
-                  case CLOCK -> Problem.ofConnection(Cause.WRONG_CLOCK, text);
+                  case CLOCK -> Problem.ofConnection(Notice.WRONG_CLOCK, text);
                   case RELAY_LIMIT ->
                       Problem.ofConnection(
-                          Cause.RELAY_LIMIT,
+                          Notice.RELAY_LIMIT,
                           text
                               + ". Connect the nodes directly, or upgrade the peer so that it"
                               + " fetches large values in parts");
                 })
-        .orElseGet(() -> Problem.ofConnection(Cause.UNREACHABLE, text));
+        .orElseGet(() -> Problem.ofConnection(Notice.UNREACHABLE, text));
   }
 
   private static String text(@Nullable Throwable failure) {

@@ -7,12 +7,12 @@ import io.defradb.db.DeliveryProgress;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.DeliveryMarks;
 import io.defradb.db.account.DerivedEntry;
 import io.defradb.db.account.NewestCommit;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.local.LocalState;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
@@ -135,7 +135,7 @@ public final class Accounting implements DeliveryProgress {
     try (Transaction transaction = database.begin(true)) {
       Outbound outbound = outbound(transaction);
       for (DerivedEntry entry : derive(outbound, outbound, true)) {
-        if (entry.reason() != Reason.RECEIVED_NOT_APPLIED) {
+        if (entry.reason() != Notice.RECEIVED_NOT_APPLIED) {
           newestCommit(transaction, entry).ifPresent(found::add);
         }
       }
@@ -147,7 +147,7 @@ public final class Accounting implements DeliveryProgress {
   private static Optional<NewestCommit> newestCommit(Transaction transaction, DerivedEntry entry) {
     CommitReader commits = transaction.commits();
     String reason =
-        entry.reason() == Reason.REVOKED ? NewestCommit.PENDING : entry.reason().label();
+        entry.reason() == Notice.REVOKED ? NewestCommit.PENDING : entry.reason().label();
     return transaction
         .log()
         .entry(entry.lastSeq())
@@ -203,7 +203,7 @@ public final class Accounting implements DeliveryProgress {
 
   /** Returns whether an entry is about outgoing changes of a replicated or dropped collection. */
   private static boolean concerns(AccountEntry entry, Backlog backlog, Transaction transaction) {
-    return !entry.reason().equals(Reason.RECEIVED_NOT_APPLIED.label())
+    return !entry.reason().equals(Notice.RECEIVED_NOT_APPLIED.label())
         && transaction
             .catalog()
             .activeByName(entry.collection())
@@ -230,7 +230,7 @@ public final class Accounting implements DeliveryProgress {
     Transaction transaction = outbound.transaction;
     List<DerivedEntry> derived = new ArrayList<>(withheld.update(transaction, outbound.rules()));
     if (isWithheld) {
-      outbound.counting().ifPresent(it -> derived.addAll(it.asWithheld(Reason.REVOKED)));
+      outbound.counting().ifPresent(it -> derived.addAll(it.asWithheld(Notice.REVOKED)));
     }
     derived.addAll(
         ReceivedWrites.unapplied(
@@ -248,7 +248,7 @@ public final class Accounting implements DeliveryProgress {
   }
 
   private static List<AccountEntry> entries(Transaction transaction, List<DerivedEntry> derived) {
-    var store = new AccountStore(transaction);
+    var store = new NoticeStore(transaction);
     List<AccountEntry> entries = new ArrayList<>(store.entries());
     derived.forEach(entry -> store.show(entry).ifPresent(entries::add));
     return entries;
@@ -256,20 +256,18 @@ public final class Accounting implements DeliveryProgress {
 
   /** Counts the documents with own changes that are withheld, and whose entries are hidden. */
   private static long countAcknowledged(Transaction transaction, List<DerivedEntry> derived) {
-    var store = new AccountStore(transaction);
+    var store = new NoticeStore(transaction);
     return derived.stream()
-        .filter(entry -> entry.reason().state() == AccountEntry.State.WITHHELD)
+        .filter(entry -> entry.reason().severity() == Notice.Severity.WITHHELD)
         .filter(
-            entry -> entry.reason() != Reason.RECEIVED_NOT_APPLIED && store.show(entry).isEmpty())
+            entry -> entry.reason() != Notice.RECEIVED_NOT_APPLIED && store.show(entry).isEmpty())
         .mapToLong(DerivedEntry::count)
         .sum();
   }
 
-  /**
-   * Acknowledges entries and returns them, see {@link AccountStore#acknowledge(String, String)}.
-   */
+  /** Acknowledges entries and returns them, see {@link NoticeStore#acknowledge(String, String)}. */
   public List<AccountEntry> acknowledge(@Nullable String reason, @Nullable String collection) {
-    return acknowledgeIf(AccountStore.selecting(reason, collection));
+    return acknowledgeIf(NoticeStore.selecting(reason, collection));
   }
 
   /** Acknowledges the entries that still have one of some IDs, and returns them. */
@@ -290,7 +288,7 @@ public final class Accounting implements DeliveryProgress {
         () -> {
           try (Transaction transaction = database.begin(false)) {
             List<AccountEntry> entries =
-                new AccountStore(transaction).acknowledge(isSelected, derived, seq);
+                new NoticeStore(transaction).acknowledge(isSelected, derived, seq);
             transaction.commit();
             return entries;
           }

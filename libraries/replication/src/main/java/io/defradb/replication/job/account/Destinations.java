@@ -1,6 +1,6 @@
 package io.defradb.replication.job.account;
 
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +33,12 @@ public record Destinations(
    * and directions itself, and learns of an edit that meets a deletion or an unsent edit as a
    * conflict.
    */
-  public static final Set<Reason> EXPECTED_BY_SYNC =
+  public static final Set<Notice> EXPECTED_BY_SYNC =
       Set.of(
-          Reason.OUTSIDE_FILTER,
-          Reason.NO_FLOW,
-          Reason.DELETED_DOCUMENT,
-          Reason.HIDDEN_BY_OWN_CHANGE);
+          Notice.OUTSIDE_FILTER,
+          Notice.NO_FLOW,
+          Notice.DELETED_DOCUMENT,
+          Notice.HIDDEN_BY_OWN_CHANGE);
 
   public Destinations {
     pushed = Map.copyOf(pushed);

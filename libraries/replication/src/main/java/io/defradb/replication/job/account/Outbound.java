@@ -3,7 +3,7 @@ package io.defradb.replication.job.account;
 import io.defradb.db.DeliveryProgress.Undelivered;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.DeliveryMarks;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
@@ -139,7 +139,7 @@ final class Outbound {
   }
 
   /** Returns whether writes that are withheld for a reason were meant to be delivered. */
-  boolean isFault(Reason reason) {
+  boolean isFault(Notice reason) {
     return destinations.kind() != Kind.SYNC || !Destinations.EXPECTED_BY_SYNC.contains(reason);
   }
 

@@ -2,7 +2,7 @@ package io.defradb.replication.job.account;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.account.DerivedEntry;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
 import io.defradb.db.merge.PendingCommit;
 import io.defradb.db.merge.PendingCommitStore;
 import io.defradb.document.DocId;
@@ -49,7 +49,7 @@ final class ReceivedWrites {
       if (!docIds.isEmpty()) {
         entries.add(
             new DerivedEntry(
-                Reason.RECEIVED_NOT_APPLIED,
+                Notice.RECEIVED_NOT_APPLIED,
                 collection.name(),
                 docIds.size(),
                 List.copyOf(docIds),

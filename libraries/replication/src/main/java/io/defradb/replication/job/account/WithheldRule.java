@@ -5,8 +5,8 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.DeliveryMarks;
+import io.defradb.db.account.Notice;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
@@ -91,7 +91,7 @@ final class WithheldRule {
    * Returns why the change of a log entry is withheld; empty if it is not. A grant or a revocation
    * needs only a flow, because the rights of a document are also sent after it has left a filter.
    */
-  Optional<Reason> reason(LogEntry entry, DocId docId, long ruleSeq) {
+  Optional<Notice> reason(LogEntry entry, DocId docId, long ruleSeq) {
     if (entry.kind() == LogEntry.Kind.ACCESS) {
       return filter == null
               && !(entry.origin() instanceof Origin.Remote)
@@ -126,7 +126,7 @@ final class WithheldRule {
    * @param ruleSeq an earlier flow may have sent the creations up to this position without an
    *     acknowledgement, so a device must ask its hub about them
    */
-  Optional<Reason> reason(DocId docId, long seq, long ruleSeq) {
+  Optional<Notice> reason(DocId docId, long seq, long ruleSeq) {
     long sharedSeq = scope.lastSharedSeq(docId);
     if (seq <= sharedSeq || isDelivered(docId, seq)) {
       return Optional.empty();
@@ -141,8 +141,8 @@ final class WithheldRule {
     }
     return Optional.of(
         filter == null
-            ? Reason.NO_FLOW
-            : sharedSeq > 0 ? Reason.LEFT_FILTER : Reason.OUTSIDE_FILTER);
+            ? Notice.NO_FLOW
+            : sharedSeq > 0 ? Notice.LEFT_FILTER : Notice.OUTSIDE_FILTER);
   }
 
   /**

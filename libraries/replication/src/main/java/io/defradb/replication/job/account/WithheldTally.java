@@ -2,10 +2,10 @@ package io.defradb.replication.job.account;
 
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
 import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogEntry;
@@ -38,7 +38,7 @@ final class WithheldTally {
   /** Whether a document that is only counted may no longer be withheld. */
   boolean isStale;
 
-  private final Map<Reason, Group> groups = new EnumMap<>(Reason.class);
+  private final Map<Notice, Group> groups = new EnumMap<>(Notice.class);
 
   /** The documents of one reason. */
   private static final class Group {
@@ -60,7 +60,7 @@ final class WithheldTally {
   boolean examine(LogEntry next, DocId docId, WithheldRule rule) {
     // A tally with unnamed documents becomes stale instead, so that it counts no document twice.
     LogEntry entry = hasUnnamed() ? next : rule.affectedHead(next, docId).orElse(next);
-    Reason reason = rule.reason(entry, docId, ruleSeq).orElse(null);
+    Notice reason = rule.reason(entry, docId, ruleSeq).orElse(null);
     if (reason == null) {
       isStale |= entry.op() != LogEntry.Op.CREATE && hasUnnamed();
       return true;
@@ -87,16 +87,16 @@ final class WithheldTally {
         .anyMatch(it -> OwnCommits.isOwn(it) && rule.reason(docId, it.seq(), ruleSeq).isPresent());
   }
 
-  private void add(Reason reason, DocId docId, long seq) {
+  private void add(Notice reason, DocId docId, long seq) {
     Group group = note(reason, seq);
-    if (group.named.size() < AccountStore.NAMED_MAX) {
+    if (group.named.size() < NoticeStore.NAMED_MAX) {
       group.named.put(docId, seq);
     } else {
       group.unnamed++;
     }
   }
 
-  private Group note(Reason reason, long seq) {
+  private Group note(Notice reason, long seq) {
     Group group = groups.computeIfAbsent(reason, any -> new Group());
     group.firstSeq = Math.min(group.firstSeq, seq);
     group.lastSeq = Math.max(group.lastSeq, seq);
@@ -150,7 +150,7 @@ final class WithheldTally {
   }
 
   /** Returns the position up to which no commit is withheld for one of the selected reasons. */
-  long clearSeq(Predicate<Reason> isSelected) {
+  long clearSeq(Predicate<Notice> isSelected) {
     return groups.entrySet().stream()
         .filter(group -> isSelected.test(group.getKey()))
         .mapToLong(group -> group.getValue().firstSeq - 1)
@@ -192,7 +192,7 @@ final class WithheldTally {
     var tally = new WithheldTally(in.text(), in.varint(), in.varint());
     tally.isStale = in.bool();
     for (int i = in.count(); i > 0; i--) {
-      Reason reason = Reason.ofLabel(in.text()).orElse(null);
+      Notice reason = Notice.ofAccount(in.text()).orElse(null);
       if (reason == null) {
         return Optional.empty();
       }

@@ -3,8 +3,8 @@ package io.defradb.replication.job.check;
 import io.defradb.acp.Principal;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
@@ -55,7 +55,7 @@ final class CollectionCheck {
   private static final int NAMED_MAX = 64;
 
   private static final Verdict.Lack HIDDEN =
-      new Verdict.Lack(CheckReport.Kind.UNAPPLIED, Reason.HIDDEN_BY_OWN_CHANGE);
+      new Verdict.Lack(CheckReport.Kind.UNAPPLIED, Notice.HIDDEN_BY_OWN_CHANGE);
 
   private final CheckContext context;
   private final PeerAccess access;
@@ -72,8 +72,8 @@ final class CollectionCheck {
   /** The documents that the peer has listed in its last response. */
   private Set<DocId> listedByPeer = Set.of();
 
-  private final ReportedDocuments unreturned = new ReportedDocuments(Reason.RETURN_REJECTED);
-  private final Map<Reason, ReportedDocuments> notShown = new EnumMap<>(Reason.class);
+  private final ReportedDocuments unreturned = new ReportedDocuments(Notice.RETURN_REJECTED);
+  private final Map<Notice, ReportedDocuments> notShown = new EnumMap<>(Notice.class);
 
   /** The documents that the account has already, because their changes were listed and evicted. */
   private Set<DocId> knownEvicted = Set.of();
@@ -105,7 +105,7 @@ final class CollectionCheck {
     this.expected = expected;
     this.mode = options.mode();
     this.tally = new Tally(options.listedMax());
-    Stream.of(Reason.MISSED_MOVE, Reason.OUTDATED_BY_EVICTION, Reason.HIDDEN_BY_OWN_CHANGE)
+    Stream.of(Notice.MISSED_MOVE, Notice.OUTDATED_BY_EVICTION, Notice.HIDDEN_BY_OWN_CHANGE)
         .forEach(reason -> notShown.put(reason, new ReportedDocuments(reason)));
   }
 
@@ -178,7 +178,7 @@ final class CollectionCheck {
     OwnDocuments own = own(view);
     Copy.unmarkedUntil(transaction, collection).ifPresent(this::noteUnmarked);
     knownEvicted =
-        Set.copyOf(new AccountStore(transaction).named(Reason.SENDER_EVICTED, collection.name()));
+        Set.copyOf(new NoticeStore(transaction).named(Notice.SENDER_EVICTED, collection.name()));
     unapplied =
         new UnappliedChanges(transaction, collection, view.isOnHub())
             .find(peerProblems, own::contains);
@@ -346,8 +346,8 @@ final class CollectionCheck {
         && verdict.there() != null
         && verdict.isUnsent()
         && verdict.own().isReceived()
-        && new AccountStore(snapshot)
-            .named(Reason.RETURN_REJECTED, collection.name())
+        && new NoticeStore(snapshot)
+            .named(Notice.RETURN_REJECTED, collection.name())
             .contains(verdict.docId())
         && new UnappliedChanges(snapshot, collection, false)
             .areHiddenByUnreturned(verdict.docId(), verdict.theirs().heads());
@@ -381,9 +381,9 @@ final class CollectionCheck {
     if (verdict.isUnsent() && verdict.there() != null && verdict.there().kind().isDifference()) {
       unreturned.add(verdict.docId());
     }
-    Reason reason = verdict.ownReason();
+    Notice reason = verdict.ownReason();
     if (reason != null
-        && (reason != Reason.OUTDATED_BY_EVICTION || !knownEvicted.contains(verdict.docId()))) {
+        && (reason != Notice.OUTDATED_BY_EVICTION || !knownEvicted.contains(verdict.docId()))) {
       Objects.requireNonNull(notShown.get(reason)).add(verdict.docId());
     }
     Finding stored = unapplied.remove(finding.docId());

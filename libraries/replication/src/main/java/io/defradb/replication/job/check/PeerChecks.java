@@ -1,7 +1,7 @@
 package io.defradb.replication.job.check;
 
 import io.defradb.db.Transaction;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -56,7 +56,7 @@ public final class PeerChecks {
    * Returns whether the last check has found received documents that the hub does not take back.
    */
   static boolean hasUnreturned(Transaction transaction, CollectionVersion collection) {
-    return ReportedDocuments.areStored(Reason.RETURN_REJECTED, transaction, collection);
+    return ReportedDocuments.areStored(Notice.RETURN_REJECTED, transaction, collection);
   }
 
   /**

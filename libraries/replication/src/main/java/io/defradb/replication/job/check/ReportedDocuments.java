@@ -3,8 +3,8 @@ package io.defradb.replication.job.check;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.document.DocId;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
@@ -15,20 +15,20 @@ import java.util.List;
  * check can put them into the account. For one thread at a time.
  */
 final class ReportedDocuments {
-  private final Reason reason;
+  private final Notice reason;
   private final List<DocId> first = new ArrayList<>();
   private long count;
 
-  ReportedDocuments(Reason reason) {
+  ReportedDocuments(Notice reason) {
     this.reason = reason;
   }
 
-  static boolean areStored(Reason reason, Transaction transaction, CollectionVersion collection) {
-    return !new AccountStore(transaction).named(reason, collection.name()).isEmpty();
+  static boolean areStored(Notice reason, Transaction transaction, CollectionVersion collection) {
+    return !new NoticeStore(transaction).named(reason, collection.name()).isEmpty();
   }
 
   void add(DocId docId) {
-    if (++count <= AccountStore.NAMED_MAX) {
+    if (++count <= NoticeStore.NAMED_MAX) {
       first.add(docId);
     }
   }
@@ -41,7 +41,7 @@ final class ReportedDocuments {
   void store(Database database, CollectionVersion collection) {
     if (!isEmpty() || database.read(it -> areStored(reason, it, collection))) {
       ConflictRetry.OWN.commit(
-          database, it -> new AccountStore(it).replace(reason, collection.name(), count, first));
+          database, it -> new NoticeStore(it).replace(reason, collection.name(), count, first));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.defradb.replication.job.check;
 
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.log.Conflict;
 import io.defradb.document.DocId;
@@ -12,7 +13,6 @@ import io.defradb.replication.CheckReport.Finding;
 import io.defradb.replication.CheckReport.Kind;
 import io.defradb.replication.CheckReport.Side;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.problem.CommitProblems;
 import io.defradb.replication.gate.problem.MissingFieldKeys;
 import io.defradb.schema.CollectionVersion;
@@ -81,7 +81,7 @@ record UnappliedChanges(Transaction transaction, CollectionVersion collection, b
         shared.stream()
             .filter(head -> commits.entry(head).filter(it -> !OwnCommits.isOwn(it)).isPresent())
             .flatMap(head -> problems.of(docId, head, peer).stream())
-            .filter(it -> it.cause() == Cause.DELETED_DOCUMENT && !it.commit().isEmpty())
+            .filter(it -> it.cause() == Notice.DELETED_AT_PEER && !it.commit().isEmpty())
             .map(it -> Cid.fromText(it.commit()));
     return Stream.concat(deletions, winnersOfFields(docId))
         .flatMap(winner -> commits.entry(winner).stream())

@@ -1,6 +1,6 @@
 package io.defradb.replication.job.check;
 
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.ChangeAge;
@@ -33,13 +33,13 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
    *
    * @param reason the entry of this node's account that is to have the document
    */
-  record Lack(Kind kind, String detail, @Nullable Cause cause, @Nullable Reason reason) {
+  record Lack(Kind kind, String detail, @Nullable Cause cause, @Nullable Notice reason) {
     Lack(Kind kind, String detail, @Nullable Cause cause) {
       this(kind, detail, cause, null);
     }
 
     /** Creates a lack of this node that no transfer repairs, and that only a check can find. */
-    Lack(Kind kind, Reason reason) {
+    Lack(Kind kind, Notice reason) {
       this(kind, reason.remedy(), null, reason);
     }
 
@@ -71,7 +71,7 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
       return ofErasure(own, theirs, self);
     }
     if (own.isReceived() && theirs.equals(Inquiry.State.MOVED_OUT)) {
-      return new Verdict(own, theirs, null, new Lack(Kind.DIFFERENT, Reason.MISSED_MOVE));
+      return new Verdict(own, theirs, null, new Lack(Kind.DIFFERENT, Notice.MISSED_MOVE));
     }
     // A node that has all commits of the other, and further ones, is ahead of it.
     Holding theirHolding =
@@ -99,7 +99,7 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
                 new Receiver(theirs.presence(), theirHolding, theirUnmarkedSeconds))
             : null;
     if (isOutdated(own, theirs, ownHolding)) {
-      var outdated = new Lack(Kind.DIFFERENT, Reason.OUTDATED_BY_EVICTION);
+      var outdated = new Lack(Kind.DIFFERENT, Notice.OUTDATED_BY_EVICTION);
       return new Verdict(own, theirs, unlessExplained(there, outdated), outdated);
     }
     boolean isAnnounced = isUsed && theirs.ageSeconds() <= OVERDUE_SECONDS;
@@ -215,7 +215,7 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
   }
 
   /** Returns the reason under which the account is to have what this node lacks, if any. */
-  @Nullable Reason ownReason() {
+  @Nullable Notice ownReason() {
     return here == null ? null : here.reason;
   }
 

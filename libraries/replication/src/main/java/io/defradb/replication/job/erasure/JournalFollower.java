@@ -3,6 +3,8 @@ package io.defradb.replication.job.erasure;
 import io.defradb.crypto.Signer;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Cure;
+import io.defradb.db.account.Notice;
 import io.defradb.db.erasure.AcceptedOrder;
 import io.defradb.db.erasure.ErasureOrder;
 import io.defradb.db.erasure.ErasureRecords;
@@ -17,10 +19,8 @@ import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
-import io.defradb.replication.Note;
 import io.defradb.replication.gate.ErasureRules;
 import io.defradb.replication.gate.Views;
-import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.JournalPage;
 import io.defradb.replication.gate.reader.Signatures;
@@ -219,7 +219,7 @@ record JournalFollower(
 
       if (rules().countUnsettled(receipt) > 0) {
         warnings.add(
-            Note.ERASURE_REJECTED,
+            Notice.ERASURE_REJECTED,
             order.collection(),
             order.docIds().get(accepted.nextClearBit(0)).text(),
             "this node does not obey an order of "

@@ -3,13 +3,12 @@ package io.defradb.replication.job.follow;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.FetchedDocument;
-import io.defradb.replication.Problem;
 import io.defradb.replication.gate.changes.HeadsResult;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
@@ -96,12 +95,12 @@ public final class IncomingDocuments {
   private SyncProblem problem(CollectionVersion collection, FetchedDocument result) {
     return result.state() == FetchedDocument.State.KEY_MISSING
         ? problems.of(
-            Problem.Cause.MISSING_KEY.label(),
+            Notice.MISSING_KEY,
             collection.name(),
             result.docId(),
             "this database lacks the encryption key. It needs exchangeKeys(), and a node needs"
                 + " --kms pubsub")
-        : problems.of("pull_failed", collection.name(), result.docId(), result.error());
+        : problems.of(Notice.PULL_FAILED, collection.name(), result.docId(), result.error());
   }
 
   /** Fetches the failed documents of a collection again, like {@link #fetch}. */
@@ -139,10 +138,10 @@ public final class IncomingDocuments {
       ConflictRetry.OWN.commit(
           database,
           it -> {
-            var account = new AccountStore(it);
+            var account = new NoticeStore(it);
             account.resolve(
-                Reason.OUTDATED_BY_EVICTION, collection.name(), lost); // counts each once
-            account.add(Reason.SENDER_EVICTED, collection.name(), lost);
+                Notice.OUTDATED_BY_EVICTION, collection.name(), lost); // counts each once
+            account.add(Notice.SENDER_EVICTED, collection.name(), lost);
           });
     }
     for (DocId docId : failedDocuments(collection)) {

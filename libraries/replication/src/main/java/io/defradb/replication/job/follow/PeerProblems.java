@@ -1,5 +1,6 @@
 package io.defradb.replication.job.follow;
 
+import io.defradb.db.account.Notice;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.replication.Problem;
 
@@ -18,10 +19,10 @@ public record PeerProblems(String peer) {
   /**
    * Creates a problem whose message ends with its collection and document, unless they are empty.
    */
-  public SyncProblem of(String cause, String collection, String docId, String detail) {
+  public SyncProblem of(Notice cause, String collection, String docId, String detail) {
     String place =
         (collection.isEmpty() ? "" : ". Collection: " + collection)
             + (docId.isEmpty() ? "" : ", DocID: " + docId);
-    return new SyncProblem(peer, cause, collection, docId, detail + place);
+    return new SyncProblem(peer, cause.label(), collection, docId, detail + place);
   }
 }

@@ -7,8 +7,8 @@ import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
 import io.defradb.db.account.DerivedEntry;
+import io.defradb.db.account.Notice;
 import io.defradb.db.account.PendingDocuments;
-import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -370,7 +370,7 @@ public final class Backlog {
   }
 
   /** Returns the {@link #size} as entries. An estimated rest has no collection. */
-  public List<DerivedEntry> asWithheld(Reason reason) {
+  public List<DerivedEntry> asWithheld(Notice reason) {
     List<DerivedEntry> entries = new ArrayList<>();
     for (PendingDocuments part : size().byCollection()) {
       CollectionVersion collection = transaction.catalog().requireByName(part.collection());

@@ -5,9 +5,9 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
@@ -34,7 +34,7 @@ record DiscardedPushes(Database database, PeerId peer, LongPredicate mayRepeatLo
         .forEach(
             (name, problems) ->
                 problems.stream()
-                    .filter(problem -> problem.cause() == Problem.Cause.DELETED_DOCUMENT)
+                    .filter(problem -> problem.cause() == Notice.DELETED_AT_PEER)
                     .forEach(problem -> discarded.add(problem.at(problem.collection(), name))));
     if (discarded.isEmpty()) {
       return;
@@ -73,11 +73,11 @@ record DiscardedPushes(Database database, PeerId peer, LongPredicate mayRepeatLo
       return;
     }
     boolean isNew = newCreation.isPresent();
-    Reason reason =
-        problem.isErasure() ? Reason.ERASED : isNew ? Reason.DELETED_ID : Reason.DELETED_DOCUMENT;
-    var store = new AccountStore(transaction);
-    if (reason != Reason.DELETED_DOCUMENT
-        || !store.isShown(Reason.DELETED_ID, collection.name(), docId)) {
+    Notice reason =
+        problem.isErasure() ? Notice.ERASED : isNew ? Notice.DELETED_ID : Notice.DELETED_DOCUMENT;
+    var store = new NoticeStore(transaction);
+    if (reason != Notice.DELETED_DOCUMENT
+        || !store.isShown(Notice.DELETED_ID, collection.name(), docId)) {
       store.add(reason, collection.name(), lost);
     }
   }

@@ -2,10 +2,10 @@ package io.defradb.replication.job.replicator;
 
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.Note;
 import io.defradb.schema.CollectionVersion;
 import java.time.Instant;
 import java.util.HashMap;
@@ -85,7 +85,7 @@ final class ForgottenDocuments {
     }
     boolean isWithheld = last.seq() <= limits.earlier.confirmedSeq();
     target.warn(
-        isWithheld ? Note.NOT_PUSHED_AGAIN : Note.PUSHED_AGAIN,
+        isWithheld ? Notice.NOT_PUSHED_AGAIN : Notice.PUSHED_AGAIN,
         collection.name(),
         docId,
         "The peer " + peer + (isWithheld ? WITHHELD : REPEATED));

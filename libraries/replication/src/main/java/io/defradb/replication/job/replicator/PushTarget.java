@@ -1,10 +1,10 @@
 package io.defradb.replication.job.replicator;
 
 import io.defradb.acp.Principal;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.Note;
 import io.defradb.replication.Problem;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.pacing.FlowPacer;
@@ -81,7 +81,7 @@ public interface PushTarget {
   CompletionStage<Optional<Instant>> unmarkedUntil(PeerId peer, String collectionId);
 
   /** Names a document in the node's status until an operator acknowledges it. */
-  void warn(Note cause, String collection, DocId docId, String detail);
+  void warn(Notice cause, String collection, DocId docId, String detail);
 
   /** Returns whether the peer currently accepts {@link #pushAll}. */
   boolean takesBatches(PeerId peer);

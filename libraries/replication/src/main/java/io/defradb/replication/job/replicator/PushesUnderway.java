@@ -1,10 +1,10 @@
 package io.defradb.replication.job.replicator;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.local.LocalState;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
-import io.defradb.replication.Problem;
 import io.defradb.replication.gate.check.Transit;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.schema.CollectionVersion;
@@ -83,8 +83,8 @@ public final class PushesUnderway implements Transit {
               .anyMatch(
                   problem ->
                       problem.collection().equals(collection.name())
-                          && problem.cause() != Problem.Cause.UNREACHABLE
-                          && problem.cause().effect() != Problem.Effect.WARNING);
+                          && problem.cause() != Notice.UNREACHABLE
+                          && !problem.cause().isHarmless());
     }
     return isFailing;
   }

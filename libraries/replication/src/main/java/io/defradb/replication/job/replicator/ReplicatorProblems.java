@@ -2,14 +2,14 @@ package io.defradb.replication.job.replicator;
 
 import io.defradb.cache.LruMap;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.problem.ProblemLog;
 import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.schema.CollectionVersion;
@@ -51,7 +51,7 @@ final class ReplicatorProblems {
   private final Set<String> rechecked = new HashSet<>();
 
   /** The lost writes since {@link #takeLostWrites} by DocID, listed or not. Guarded by this. */
-  private final Map<String, Problem> lostWrites = new LruMap<>(AccountStore.NAMED_MAX);
+  private final Map<String, Problem> lostWrites = new LruMap<>(NoticeStore.NAMED_MAX);
 
   ReplicatorProblems(ProblemStore store, LongSupplier nanoTime) {
     this.store = store;
@@ -70,7 +70,7 @@ final class ReplicatorProblems {
       return now.values().stream()
           .flatMap(List::stream)
           .filter(problem -> !isSettled(problem, transaction))
-          .sorted(Comparator.comparing(problem -> problem.cause().effect()))
+          .sorted(Comparator.comparing(problem -> problem.cause().severity()))
           .toList();
     }
   }
@@ -81,7 +81,7 @@ final class ReplicatorProblems {
         .filter(
             entry ->
                 entry.getValue().stream()
-                    .anyMatch(problem -> problem.cause() == Cause.NOT_AUTHORIZED))
+                    .anyMatch(problem -> problem.cause() == Notice.NOT_AUTHORIZED))
         .map(Map.Entry::getKey);
   }
 
@@ -94,7 +94,7 @@ final class ReplicatorProblems {
   synchronized void takeLostWrites(boolean isAny, Consumer<List<Problem>> account) {
     List<Problem> taken =
         lostWrites.values().stream()
-            .filter(it -> isAny || listed.containsKey(warningName(Cause.LOST_COMMIT, it.docId())))
+            .filter(it -> isAny || listed.containsKey(warningName(Notice.LOST_COMMIT, it.docId())))
             .toList();
     account.accept(
         store
@@ -125,7 +125,7 @@ final class ReplicatorProblems {
       rechecked.removeAll(unapplied);
     }
     // A key usually arrives a moment after its commit, so that only the recheck logs its absence.
-    log(found, problem -> problem.cause() != Cause.MISSING_KEY);
+    log(found, problem -> problem.cause() != Notice.MISSING_KEY);
     return !unapplied.isEmpty();
   }
 
@@ -183,7 +183,7 @@ final class ReplicatorProblems {
     log.add(store.peer(), problem);
   }
 
-  private static String warningName(Cause cause, String docId) {
+  private static String warningName(Notice cause, String docId) {
     return cause.label() + " " + docId;
   }
 
@@ -202,7 +202,7 @@ final class ReplicatorProblems {
     names.removeIf(
         name ->
             found.getOrDefault(name, List.of()).stream()
-                .noneMatch(problem -> problem.cause().effect() == Problem.Effect.UNAPPLIED));
+                .noneMatch(problem -> problem.cause().severity() == Notice.Severity.UNAPPLIED));
     return names;
   }
 
@@ -242,8 +242,8 @@ final class ReplicatorProblems {
 
     Problem named = problem.at(collection.name(), docId == null ? "" : docId.text());
     boolean isOfValue =
-        problem.cause().effect() == Problem.Effect.UNAPPLIED
-            && problem.cause() != Cause.MISSING_KEY
+        problem.cause().severity() == Notice.Severity.UNAPPLIED
+            && problem.cause() != Notice.MISSING_KEY
             && !problem.commit().isEmpty();
     if (isOfValue
         && docId != null
@@ -260,7 +260,7 @@ final class ReplicatorProblems {
     if (problem.isErasure()) {
       return transaction.commits().heads(new DocId(problem.docId())).isEmpty();
     }
-    return problem.cause().effect() == Problem.Effect.WARNING
+    return problem.cause().isHarmless()
         && (hasCommit(problem, transaction) || hasEvictedCommit(problem, transaction));
   }
 
@@ -301,7 +301,7 @@ final class ReplicatorProblems {
         () ->
             found.values().stream()
                 .flatMap(List::stream)
-                .filter(problem -> problem.cause() == Cause.LOST_WRITE)
+                .filter(problem -> problem.cause() == Notice.LOST_WRITE)
                 .forEach(problem -> lostWrites.put(problem.docId(), problem)));
     Map<String, List<Problem>> next = new TreeMap<>(listed);
     try (Transaction transaction = store.database().begin(true)) {

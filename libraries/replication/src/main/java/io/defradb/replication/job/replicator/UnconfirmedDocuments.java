@@ -3,7 +3,7 @@ package io.defradb.replication.job.replicator;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.DerivedEntry;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
 import io.defradb.db.local.GroupedTable;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
@@ -40,7 +40,7 @@ final class UnconfirmedDocuments {
    * @param reason {@code null} if its push has failed, and is repeated
    */
   record Document(
-      DocId docId, CollectionVersion collection, CommitReader.Tip tip, @Nullable Reason reason) {}
+      DocId docId, CollectionVersion collection, CommitReader.Tip tip, @Nullable Notice reason) {}
 
   UnconfirmedDocuments(Transaction transaction, @Nullable PeerId peer, ReplicatorState state) {
     this.transaction = transaction;
@@ -75,7 +75,7 @@ final class UnconfirmedDocuments {
 
   List<DerivedEntry> unaccepted() {
     List<DerivedEntry> entries = new ArrayList<>();
-    for (Reason reason : List.of(Reason.REJECTED, Reason.NOT_APPLIED)) {
+    for (Notice reason : List.of(Notice.REJECTED, Notice.NOT_APPLIED)) {
       documents().stream()
           .filter(it -> it.reason == reason)
           .collect(Collectors.groupingBy(it -> it.collection.name()))
@@ -130,11 +130,11 @@ final class UnconfirmedDocuments {
       Document document = found.get(name);
       if (document != null
           && (unadmitted.contains(name) || unadmitted.contains(document.collection.name()))) {
-        add(found, name, Reason.REJECTED);
+        add(found, name, Notice.REJECTED);
       }
     }
-    names(PeerEntries.UNAPPLIED, target).forEach(name -> add(found, name, Reason.NOT_APPLIED));
-    names(PeerEntries.REJECTED, target).forEach(name -> add(found, name, Reason.REJECTED));
+    names(PeerEntries.UNAPPLIED, target).forEach(name -> add(found, name, Notice.NOT_APPLIED));
+    names(PeerEntries.REJECTED, target).forEach(name -> add(found, name, Notice.REJECTED));
     return List.copyOf(found.values());
   }
 
@@ -154,7 +154,7 @@ final class UnconfirmedDocuments {
     for (List<Problem> problems :
         PeerEntries.PROBLEMS.of(target).all(transaction.local()).values()) {
       for (Problem problem : problems) {
-        if (problem.cause() == Problem.Cause.NOT_AUTHORIZED) {
+        if (problem.cause() == Notice.NOT_AUTHORIZED) {
           names.add(problem.docId());
           if (counts.merge(problem.collection(), 1, Integer::sum)
               >= ReplicatorProblems.SIMILAR_MAX) {
@@ -166,7 +166,7 @@ final class UnconfirmedDocuments {
     return names;
   }
 
-  private void add(Map<String, Document> found, String name, @Nullable Reason reason) {
+  private void add(Map<String, Document> found, String name, @Nullable Notice reason) {
     var docId = new DocId(name);
     CommitReader commits = transaction.commits();
     commits

@@ -3,6 +3,7 @@ package io.defradb.replication.job.restore;
 import io.defradb.db.Catalog;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.local.RecordKind;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
@@ -15,7 +16,6 @@ import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
 import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.gate.reader.SentPage;
@@ -306,7 +306,7 @@ public record CommitReturn(
     replicators.warn(
         peer,
         new Problem(
-            Cause.LOST_COMMIT,
+            Notice.LOST_COMMIT,
             commit.collection(),
             commit.document(),
             "",

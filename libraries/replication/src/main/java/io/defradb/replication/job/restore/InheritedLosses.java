@@ -3,8 +3,8 @@ package io.defradb.replication.job.restore;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
-import io.defradb.db.account.Reason;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.document.DocId;
 import io.defradb.replication.FlowSettings;
 import io.defradb.replication.Problem;
@@ -28,17 +28,17 @@ final class InheritedLosses {
   }
 
   private static void record(Transaction transaction, FlowSettings flows, Problem problem) {
-    var account = new AccountStore(transaction);
+    var account = new NoticeStore(transaction);
     var docId = new DocId(problem.docId());
-    List<DocId> named = account.named(Reason.REPLACED_DEVICE, problem.collection());
+    List<DocId> named = account.named(Notice.REPLACED_DEVICE, problem.collection());
     if (!named.contains(docId)
-        && named.size() < AccountStore.NAMED_MAX
+        && named.size() < NoticeStore.NAMED_MAX
         && transaction
             .catalog()
             .activeByName(problem.collection())
             .filter(it -> it.identity().hasKey() && flows.onlySends(it))
             .isPresent()) {
-      account.add(Reason.REPLACED_DEVICE, problem.collection(), List.of(docId));
+      account.add(Notice.REPLACED_DEVICE, problem.collection(), List.of(docId));
     }
   }
 
@@ -48,8 +48,8 @@ final class InheritedLosses {
       ConflictRetry.OWN.commit(
           database,
           transaction ->
-              new AccountStore(transaction)
-                  .resolve(Reason.REPLACED_DEVICE, collection.name(), docIds));
+              new NoticeStore(transaction)
+                  .resolve(Notice.REPLACED_DEVICE, collection.name(), docIds));
     }
   }
 }

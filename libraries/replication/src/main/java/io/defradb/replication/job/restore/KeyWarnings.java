@@ -1,14 +1,14 @@
 package io.defradb.replication.job.restore;
 
 import io.defradb.db.Database;
+import io.defradb.db.account.Cure;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.Note;
 import io.defradb.replication.gate.check.Copy;
 import io.defradb.replication.gate.check.Inquiry;
 import io.defradb.replication.gate.digest.ChainHeads;
-import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.protocol.headexchange.CheckClient;
 import io.defradb.schema.CollectionVersion;
@@ -23,12 +23,7 @@ import java.util.concurrent.Executor;
 public record KeyWarnings(Database database, Warnings warnings, CheckClient checks) {
 
   void forgotten(CollectionVersion collection, DocId docId) {
-    warnings.add(
-        Note.KEY_FORGOTTEN,
-        collection.name(),
-        docId.text(),
-        "This node has written a key whose marker had expired, and has treated it as new. Defaults, nulls, counter totals, versions, skipped rows and encryption did not take the earlier document into account. If the peer has evicted that document, its values can still count. Check the document, and raise the size limit",
-        Cure.NONE);
+    warnings.add(Notice.KEY_FORGOTTEN, collection.name(), docId.text(), Cure.NONE);
   }
 
   void peerTooOld(PeerId peer, CollectionVersion collection, DocId docId) {
@@ -46,7 +41,7 @@ public record KeyWarnings(Database database, Warnings warnings, CheckClient chec
 
   private void unchecked(CollectionVersion collection, DocId docId, String cause, String remedy) {
     warnings.add(
-        Note.KEY_UNCHECKED,
+        Notice.KEY_UNCHECKED,
         collection.name(),
         docId.text(),
         "This node no longer knows which keys it has written, and "

@@ -8,6 +8,8 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Cure;
+import io.defradb.db.account.Notice;
 import io.defradb.db.keys.StoredFields;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
@@ -21,8 +23,6 @@ import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
-import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
@@ -92,7 +92,7 @@ public record LostWrites(
       }
       return Optional.of(
           new Problem(
-              Cause.LOST_WRITE,
+              Notice.LOST_WRITE,
               collection.name(),
               docId.text(),
               "",
@@ -171,6 +171,6 @@ public record LostWrites(
 
   /** Adds a document to the node's note of lost writes. */
   void warn(String collection, String docId, String detail, Cure cure) {
-    warnings.add(Cause.LOST_WRITE, collection, docId, detail, cure);
+    warnings.add(Notice.LOST_WRITE, collection, docId, detail, cure);
   }
 }

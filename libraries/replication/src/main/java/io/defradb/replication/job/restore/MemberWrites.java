@@ -4,6 +4,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Cure;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.Conflict;
@@ -17,7 +18,7 @@ import io.defradb.multiformats.Cid;
 import io.defradb.replication.LogBatch;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.gate.Members;
-import io.defradb.replication.gate.problem.Cure;
+import io.defradb.replication.gate.problem.CureCheck;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -227,7 +228,8 @@ public final class MemberWrites {
     for (String field : commit.displaced) {
       var cure = new Cure(Cure.Kind.REWRITTEN, field);
       if (!commit.collection.isSecret(field)
-          && !database.read(it -> cure.hasHappened(it, commit.collection.name(), commit.docId))) {
+          && !database.read(
+              it -> CureCheck.of(cure).hasHappened(it, commit.collection.name(), commit.docId))) {
         lostWrites.warn(
             commit.collection.name(),
             commit.docId.text(),

@@ -2,9 +2,9 @@ package io.defradb.replication.job.restore;
 
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.log.Conflict;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
@@ -13,7 +13,6 @@ import io.defradb.document.DocId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -88,11 +87,11 @@ record ReplacedWrites(Transaction transaction, String self, long restoredSeq) {
   private boolean replacesNewWrite(CollectionVersion collection, LogEntry returned) {
     DocId docId = docId(returned);
     var own = new OwnCommits(transaction.commits());
-    var account = new AccountStore(transaction);
+    var account = new NoticeStore(transaction);
     List<Cid> heads = transaction.commits().compositeHeads(docId).orElse(List.of());
     return heads.size() == 1
         && own.hasAny(returned.heads(), restoredSeq, write -> true)
-        && Stream.of(Reason.DELETED_ID, Reason.DELETED_DOCUMENT)
+        && Stream.of(Notice.DELETED_ID, Notice.DELETED_DOCUMENT)
             .noneMatch(reason -> account.isShown(reason, collection.name(), docId));
   }
 
@@ -112,6 +111,6 @@ record ReplacedWrites(Transaction transaction, String self, long restoredSeq) {
   }
 
   private static Problem problem(CollectionVersion collection, LogEntry entry, String detail) {
-    return new Problem(Cause.LOST_WRITE, collection.name(), docId(entry).text(), "", "", detail);
+    return new Problem(Notice.LOST_WRITE, collection.name(), docId(entry).text(), "", "", detail);
   }
 }

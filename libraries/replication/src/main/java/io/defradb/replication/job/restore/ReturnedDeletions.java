@@ -4,9 +4,9 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.Origin;
 import io.defradb.document.DocId;
@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * earlier one. Thread-safe; its methods use the store.
  */
 final class ReturnedDeletions {
-  private static final List<Reason> REASONS = List.of(Reason.DELETED_ID, Reason.DELETED_DOCUMENT);
+  private static final List<Notice> REASONS = List.of(Notice.DELETED_ID, Notice.DELETED_DOCUMENT);
 
   private final Database database;
 
@@ -113,7 +113,7 @@ final class ReturnedDeletions {
   }
 
   private void record(Transaction transaction, PeerId peer, SentCommit deletion) {
-    var account = new AccountStore(transaction);
+    var account = new NoticeStore(transaction);
     var own = new OwnCommits(transaction.commits());
     List<Cid> heads = List.of(deletion.cid());
     List<DocId> document = List.of(new DocId(deletion.document()));
@@ -122,7 +122,7 @@ final class ReturnedDeletions {
     } else if (isFrom(peer, deletion, transaction)) {
       boolean isNew = isCreatedAgain(transaction, deletion.cid());
       account.add(
-          isNew ? Reason.DELETED_ID : Reason.DELETED_DOCUMENT, deletion.collection(), document);
+          isNew ? Notice.DELETED_ID : Notice.DELETED_DOCUMENT, deletion.collection(), document);
     }
   }
 

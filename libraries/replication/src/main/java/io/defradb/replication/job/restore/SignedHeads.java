@@ -9,6 +9,7 @@ import io.defradb.db.CommitAccess;
 import io.defradb.db.CommitReader;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.log.LogReader;
 import io.defradb.db.log.Origin;
@@ -18,7 +19,6 @@ import io.defradb.libp2p.protocol.bitswap.BlockExchange;
 import io.defradb.libp2p.protocol.bitswap.BlockSession;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.reader.SentCommit;
 import io.defradb.replication.job.replicator.Replicators;
@@ -202,6 +202,6 @@ public record SignedHeads(
     String commit = head.cid().toString();
     replicators.warn(
         peer,
-        new Problem(Cause.LOST_WRITE, head.collection(), head.document(), "", commit, detail));
+        new Problem(Notice.LOST_WRITE, head.collection(), head.document(), "", commit, detail));
   }
 }

@@ -3,9 +3,9 @@ package io.defradb.replication.job.restore;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.retention.RetentionPeers;
 import io.defradb.db.retention.policy.Forgotten;
@@ -175,7 +175,7 @@ public final class TruncatedHistories {
       for (CollectionVersion collection : collections) {
         List<Problem> lost =
             status.problems().stream()
-                .filter(it -> it.cause() == Problem.Cause.LOST_WRITE && !examined.contains(it))
+                .filter(it -> it.cause() == Notice.LOST_WRITE && !examined.contains(it))
                 .filter(it -> it.collection().equals(collection.name()))
                 .toList();
         if (!lost.isEmpty() && host.isConnected(peer) && canList(peer, collection)) {
@@ -254,7 +254,7 @@ public final class TruncatedHistories {
             .toList();
     var batch =
         new LogBatch(entries, entries.isEmpty() ? position : entries.get(entries.size() - 1).seq());
-    var account = new AccountStore(transaction);
+    var account = new NoticeStore(transaction);
     List<CollectionVersion> collections = truncated(transaction);
     for (LogEntry entry : batch.entries()) {
       DocId docId = entry.docId();
@@ -262,7 +262,7 @@ public final class TruncatedHistories {
         LoggedCollection.active(transaction, entry)
             .filter(
                 it -> collections.contains(it) && transaction.commits().tip(it, docId).isPresent())
-            .filter(it -> !account.isShown(Reason.DELETED_ID, it.name(), docId))
+            .filter(it -> !account.isShown(Notice.DELETED_ID, it.name(), docId))
             .ifPresent(it -> created.computeIfAbsent(it, any -> new ArrayList<>()).add(docId));
       }
     }

@@ -1,6 +1,8 @@
 package io.defradb.replication.job.retention;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Cure;
+import io.defradb.db.account.Notice;
 import io.defradb.db.retention.marker.ForgottenCommits;
 import io.defradb.db.retention.policy.Forgotten;
 import io.defradb.document.DocId;
@@ -9,9 +11,7 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.DocumentHeads;
 import io.defradb.replication.FetchedDocument;
-import io.defradb.replication.Note;
 import io.defradb.replication.Warning;
-import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.protocol.headexchange.DocumentFetcher;
 import io.defradb.replication.protocol.keeper.KeeperClient;
@@ -102,7 +102,7 @@ public record FetchFilter(
         warnings.list().stream()
             .filter(
                 it ->
-                    it.cause().equals(Note.NOT_FETCHED.label())
+                    it.cause().equals(Notice.NOT_FETCHED.label())
                         && it.collection().equals(collection.name()))
             .mapToLong(Warning::count)
             .sum();
@@ -110,12 +110,7 @@ public record FetchFilter(
         .limit(Math.max(0, COUNTED_MAX - counted))
         .forEach(
             document ->
-                warnings.add(
-                    Note.NOT_FETCHED,
-                    collection.name(),
-                    document.docId(),
-                    "A peer has documents that are older than this node's expired markers. This node has evicted them or has never had them, and has not fetched them. If it needs them, run p2p document sync. At most 1,000 are counted",
-                    Cure.NONE));
+                warnings.add(Notice.NOT_FETCHED, collection.name(), document.docId(), Cure.NONE));
   }
 
   /**

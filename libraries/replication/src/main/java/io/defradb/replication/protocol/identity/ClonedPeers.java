@@ -1,5 +1,6 @@
 package io.defradb.replication.protocol.identity;
 
+import io.defradb.db.account.Notice;
 import io.defradb.libp2p.address.Multiaddr;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.host.ConnectionListener;
@@ -147,8 +148,7 @@ public final class ClonedPeers
       return false;
     }
     Problem problem =
-        Problem.ofConnection(
-            Problem.Cause.CLONED_PEER, TEXT + ". Addresses: " + instances.values());
+        Problem.ofConnection(Notice.CLONED_PEER, TEXT + ". Addresses: " + instances.values());
     if (clones.put(peer, problem) != null) {
       return true;
     }

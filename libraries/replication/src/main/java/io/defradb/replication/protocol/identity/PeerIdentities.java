@@ -2,6 +2,7 @@ package io.defradb.replication.protocol.identity;
 
 import io.defradb.acp.Principal;
 import io.defradb.cache.LruMap;
+import io.defradb.db.account.Notice;
 import io.defradb.error.Causes;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
@@ -164,7 +165,7 @@ public final class PeerIdentities
   private void noteWrongClock(PeerId peer, UnfitTokenException unfit) {
     Problem problem =
         Problem.ofConnection(
-            Problem.Cause.WRONG_CLOCK,
+            Notice.WRONG_CLOCK,
             "the peer cannot prove its identity, and gets no protected documents: "
                 + unfit.explanation()
                 + ". Correct the clocks of both nodes");

@@ -1,5 +1,6 @@
 package io.defradb.replication.protocol.push;
 
+import io.defradb.db.account.Notice;
 import io.defradb.db.local.RecordKind;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.db.merge.PendingCommit;
@@ -8,7 +9,6 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.Note;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
@@ -135,11 +135,7 @@ final class CommitRetries {
       LOG.atWarn()
           .addKeyValue("Count", dropped)
           .log("Dropped pending commits that no peer could provide");
-      warnings.add(
-          Note.DROPPED_COMMITS,
-          dropped,
-          "this node has given up commits whose blocks no peer could provide. Compare it with its"
-              + " peers by `p2p compare`");
+      warnings.add(Notice.DROPPED_COMMITS, dropped);
     }
     return roundRobin.next(PendingCommit.Reason.BLOCKS, RetryRoundRobin.LENGTH);
   }

@@ -4,6 +4,7 @@ import io.defradb.acp.Principal;
 import io.defradb.dag.BlockCodec;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.merge.MergeQueue;
 import io.defradb.document.DocId;
 import io.defradb.error.DefraException;
@@ -223,7 +224,7 @@ public final class PushLogReceiver {
   }
 
   /** Returns the number of received commits that had a problem with this cause. */
-  public long countProblems(Problem.Cause cause) {
+  public long countProblems(Notice cause) {
     return problems.count(cause);
   }
 

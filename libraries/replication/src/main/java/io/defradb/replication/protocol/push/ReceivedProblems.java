@@ -4,6 +4,8 @@ import io.defradb.db.BlockMerger;
 import io.defradb.db.Database;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Cure;
+import io.defradb.db.account.Notice;
 import io.defradb.db.account.OwnCommits;
 import io.defradb.db.log.LogEntry;
 import io.defradb.db.merge.MergeQueue;
@@ -13,10 +15,8 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.gate.PeerRules;
 import io.defradb.replication.gate.problem.CommitProblems;
-import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.ProblemLog;
 import io.defradb.replication.gate.problem.PushFailures;
 import io.defradb.replication.gate.problem.Warnings;
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReceivedProblems {
   /** The problems with these causes name the commit that the received one has met. */
-  private static final Set<Cause> CONFLICTS =
-      Set.of(Cause.LOST_WRITE, Cause.DELETED_DOCUMENT, Cause.EQUAL_DOCUMENT);
+  private static final Set<Notice> CONFLICTS =
+      Set.of(Notice.LOST_WRITE, Notice.DELETED_AT_PEER, Notice.EQUAL_DOCUMENT);
 
   private final Database database;
   private final Warnings warnings;
@@ -81,14 +81,14 @@ final class ReceivedProblems {
   void log(ReportedCommit commit, List<Problem> found) {
     List<Problem> problems = new ArrayList<>(found);
     problems.removeIf(
-        it -> it.cause() == Cause.DELETED_DOCUMENT && it.commit().equals(commit.cid().toString()));
+        it -> it.cause() == Notice.DELETED_AT_PEER && it.commit().equals(commit.cid().toString()));
     problems.removeIf(it -> isWithinOneMember(commit, it));
     problems.stream()
-        .filter(problem -> problem.cause().effect() == Problem.Effect.WARNING)
+        .filter(problem -> problem.cause().isHarmless())
         .filter(problem -> !isConflictOfOthers(problem))
         .forEach(problem -> warn(problem, cure(problem)));
     problems.stream()
-        .filter(problem -> problem.cause() != Cause.LOST_WRITE)
+        .filter(problem -> problem.cause() != Notice.LOST_WRITE)
         .forEach(problem -> log.add(commit.owner(), problem));
   }
 
@@ -111,8 +111,8 @@ final class ReceivedProblems {
    * counters that count once are still reported.
    */
   private boolean isWithinOneMember(ReportedCommit commit, Problem problem) {
-    boolean isKey = problem.cause() == Cause.EQUAL_DOCUMENT && problem.field().isEmpty();
-    if (!rules.get().flows().hasFlows() || !(isKey || problem.cause() == Cause.LOST_WRITE)) {
+    boolean isKey = problem.cause() == Notice.EQUAL_DOCUMENT && problem.field().isEmpty();
+    if (!rules.get().flows().hasFlows() || !(isKey || problem.cause() == Notice.LOST_WRITE)) {
       return false;
     }
     try (Transaction transaction = database.begin(true)) {
@@ -176,7 +176,7 @@ final class ReceivedProblems {
       log.add(commit.owner(), problem);
       // The list of rejections names a commit that is not admitted, until it is.
       // A full disk or collection has its own problem, which ends with its cause.
-      if (problem.cause() != Cause.NOT_AUTHORIZED
+      if (problem.cause() != Notice.NOT_AUTHORIZED
           && code != ErrorCode.STORAGE_FULL
           && (code == null || code.category() != ErrorCode.Category.RETRY)) {
         warn(problem, new Cure(Cure.Kind.APPLIED, commit.cid().toString()));
@@ -201,7 +201,7 @@ final class ReceivedProblems {
         cure);
   }
 
-  long count(Cause cause) {
+  long count(Notice cause) {
     return log.count(cause);
   }
 }

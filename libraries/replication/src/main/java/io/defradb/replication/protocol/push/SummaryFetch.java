@@ -5,6 +5,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentSummary;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.merge.MergeRequest;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.summary.SummaryBlocks;
@@ -17,7 +18,6 @@ import io.defradb.logging.Loggers;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.Problem;
-import io.defradb.replication.Problem.Cause;
 import io.defradb.replication.protocol.subdag.SubDags;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
@@ -93,7 +93,12 @@ final class SummaryFetch {
         .map(
             own ->
                 new Problem(
-                    Cause.LOST_WRITE, collection.name(), docId.text(), own.fieldName(), "", detail))
+                    Notice.LOST_WRITE,
+                    collection.name(),
+                    docId.text(),
+                    own.fieldName(),
+                    "",
+                    detail))
         .toList();
   }
 

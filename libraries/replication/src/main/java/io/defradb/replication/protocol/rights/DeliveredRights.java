@@ -5,6 +5,7 @@ import io.defradb.acp.RightsStore;
 import io.defradb.db.MergeOutcome;
 import io.defradb.db.OfferedCommit;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.keys.DocumentKey;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.MergeRequest;
@@ -17,7 +18,6 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.RightsEntry;
-import io.defradb.replication.protocol.rights.RightsWarnings.Kind;
 import io.defradb.schema.CollectionVersion;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -176,7 +176,7 @@ final class DeliveredRights implements SenderRights {
           transaction, first, docId, stated == null ? Optional.empty() : stated.join(), isWaiting);
     } else if (ownership == null) {
       services.warnings.warn(
-          Kind.STORED,
+          Notice.RIGHTS_STORED,
           request.peerId(),
           collection,
           docId,
@@ -200,13 +200,13 @@ final class DeliveredRights implements SenderRights {
         Deferred.ofRights(peer(), new RightsEntry(collection.collectionId(), docId, closed))
             .put(transaction.local(), context.clock().instant());
       }
-      services.warnings.warn(Kind.CLOSED, request.peerId(), collection, docId, () -> true);
+      services.warnings.warn(Notice.RIGHTS_CLOSED, request.peerId(), collection, docId, () -> true);
     } else if (stated.isEmpty()) {
       if (!context.host().isConnected(peer())
           && UnknownRights.needsSender(transaction, first, docId)) {
         throw busy();
       }
-      services.warnings.warn(Kind.PUBLIC, request.peerId(), collection, docId, () -> true);
+      services.warnings.warn(Notice.RIGHTS_PUBLIC, request.peerId(), collection, docId, () -> true);
     } else if (!isWaiting) {
       transaction
           .rights()

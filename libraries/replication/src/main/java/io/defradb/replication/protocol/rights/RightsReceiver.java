@@ -3,16 +3,16 @@ package io.defradb.replication.protocol.rights;
 import io.defradb.acp.DocumentRights;
 import io.defradb.acp.RightsStore;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Cure;
+import io.defradb.db.account.Notice;
 import io.defradb.db.log.Origin;
 import io.defradb.db.merge.FirstCommit;
 import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.logging.Loggers;
-import io.defradb.replication.Note;
 import io.defradb.replication.gate.PeerRights;
 import io.defradb.replication.gate.ProposedRights;
 import io.defradb.replication.gate.RightsEntry;
-import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.gate.reader.RightsPage;
 import io.defradb.schema.CollectionVersion;
@@ -134,56 +134,35 @@ record RightsReceiver(RightsContext context, Warnings warnings) {
 
   private static void log(PeerId peer, Outcome outcome, DocId docId) {
     if (outcome != Outcome.DONE) {
-      LOG.atWarn().addKeyValue("Peer", peer).addKeyValue("DocID", docId).log(describe(outcome));
+      LOG.atWarn()
+          .addKeyValue("Peer", peer)
+          .addKeyValue("DocID", docId)
+          .log(cause(outcome).detail());
     }
   }
 
   private void warn(DocId docId, Result result) {
     if (result.outcome != Outcome.DONE) {
-      warnings.add(
-          cause(result.outcome),
-          result.collection,
-          docId.text(),
-          describe(result.outcome),
-          result.cure);
+      warnings.add(cause(result.outcome), result.collection, docId.text(), result.cure);
     }
   }
 
-  private static Note cause(Outcome outcome) {
+  private static Notice cause(Outcome outcome) {
     return switch (outcome) {
-      case OTHER_OWNER -> Note.RIGHTS_OTHER_OWNER;
-      case PUBLIC_HERE -> Note.RIGHTS_PUBLIC_HERE;
-      case UNTRUSTED -> Note.RIGHTS_UNTRUSTED;
-      case OPENS_FIELD -> Note.RIGHTS_OPENS_FIELD;
-      case TOO_LARGE -> Note.RIGHTS_TOO_LARGE;
-      case REVOKED_ELSEWHERE -> Note.RIGHTS_REVOKED_ELSEWHERE;
-      default -> Note.RIGHTS_DEFERRED;
+      case OTHER_OWNER -> Notice.RIGHTS_OTHER_OWNER;
+      case PUBLIC_HERE -> Notice.RIGHTS_PUBLIC_HERE;
+      case UNTRUSTED -> Notice.RIGHTS_UNTRUSTED;
+      case OPENS_FIELD -> Notice.RIGHTS_OPENS_FIELD;
+      case TOO_LARGE -> Notice.RIGHTS_TOO_LARGE;
+      case REVOKED_ELSEWHERE -> Notice.RIGHTS_REVOKED_ELSEWHERE;
+      default -> Notice.RIGHTS_DEFERRED;
     };
   }
 
   /** Stores rights that were deferred, and ends their warning. */
   void receiveDeferred(PeerId peer, CollectionVersion collection, RightsEntry entry) {
-    warnings.remove(Note.RIGHTS_DEFERRED.label(), collection.name(), entry.docId().text());
+    warnings.remove(Notice.RIGHTS_DEFERRED, collection.name(), entry.docId());
     receive(peer, List.of(entry));
-  }
-
-  private static String describe(Outcome outcome) {
-    return switch (outcome) {
-      case OTHER_OWNER -> "A document has different owners on two nodes; one is kept";
-      case PUBLIC_HERE ->
-          "A document that the peer protects is public on this node, which had it first."
-              + " Everybody can read and change the peer's values on this node";
-      case UNTRUSTED ->
-          "Ignored the rights of a document: the peer did not deliver it first, and is"
-              + " not the target of a trusted replicator. Its revocations do not apply on this node";
-      case OPENS_FIELD ->
-          "Ignored rights that open a protected field: the peer lacks its permission";
-      case TOO_LARGE -> "Ignored the rights of a document: too many relationships";
-      case REVOKED_ELSEWHERE ->
-          "A relationship is revoked on a device that may not change it, and still holds on this"
-              + " hub, as after a restore. Repeat the revocation at a hub";
-      default -> "Postponed the rights of a document: it is outside the peer's flows";
-    };
   }
 
   /** Returns whether a deferred entry would be deferred again. Writes nothing. */

@@ -1,10 +1,10 @@
 package io.defradb.replication.protocol.rights;
 
 import io.defradb.cache.LruMap;
+import io.defradb.db.account.Cure;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.logging.Loggers;
-import io.defradb.replication.Note;
-import io.defradb.replication.gate.problem.Cure;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
@@ -25,27 +25,6 @@ final class RightsWarnings {
   /** Whether the first examined document of each kind, peer and collection was affected. */
   private final Map<List<Object>, Boolean> examined = new LruMap<>(REMEMBERED_MAX);
 
-  /** The state of a document whose commits a peer has delivered. */
-  enum Kind {
-    CLOSED(
-        Note.RIGHTS_CLOSED,
-        "Received documents without their rights. They are closed until these arrive"),
-    PUBLIC(
-        Note.RIGHTS_PUBLIC,
-        "Received documents from a peer that does not say whether they are protected. They are public on this node"),
-    STORED(
-        Note.RIGHTS_STORED,
-        "Stored documents of a collection with a policy came without their rights. They are public on this node");
-
-    private final Note note;
-    private final String message;
-
-    Kind(Note note, String message) {
-      this.note = note;
-      this.message = message;
-    }
-  }
-
   RightsWarnings(Warnings status) {
     this.status = status;
   }
@@ -55,7 +34,7 @@ final class RightsWarnings {
    * first document of a kind, further documents are not examined.
    */
   void warn(
-      Kind kind,
+      Notice kind,
       String peerId,
       CollectionVersion collection,
       DocId docId,
@@ -68,11 +47,10 @@ final class RightsWarnings {
     boolean isWarned = (wasAffected == null || wasAffected) && isAffected.getAsBoolean();
     if (isWarned) {
       status.add(
-          kind.note,
+          kind,
           collection.name(),
           docId.text(),
-          kind.message,
-          kind == Kind.CLOSED ? new Cure(Cure.Kind.OPENED) : Cure.NONE);
+          kind == Notice.RIGHTS_CLOSED ? new Cure(Cure.Kind.OPENED) : Cure.NONE);
     }
     boolean isFirst;
     synchronized (examined) {
@@ -83,7 +61,7 @@ final class RightsWarnings {
           .addKeyValue("Peer", peerId)
           .addKeyValue("Collection", collection.name())
           .addKeyValue("DocID", docId)
-          .log(kind.message);
+          .log(kind.detail());
     }
   }
 }

@@ -3,6 +3,7 @@ package io.defradb.replication.service.sync;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.db.account.UnseenConflicts;
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
@@ -12,7 +13,7 @@ import java.util.List;
 
 /** Shows the conflicts that the application has not seen in the status of its sync. */
 record ConflictWarnings(Database database) {
-  static final String CAUSE = "conflict";
+
   private static final int PAGE = 100;
 
   /** Returns one warning for each collection with such conflicts. */
@@ -27,7 +28,7 @@ record ConflictWarnings(Database database) {
           warnings.add(
               new SyncProblem(
                   peerId,
-                  CAUSE,
+                  Notice.CONFLICT.label(),
                   collection.name(),
                   found.size() == 1 ? found.get(0).text() : "",
                   ("concurrent edits of %s have lost values (documents: %d%s). Receive them with onConflict,"

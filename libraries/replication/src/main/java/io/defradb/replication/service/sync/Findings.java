@@ -1,8 +1,8 @@
 package io.defradb.replication.service.sync;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.embedded.sync.SyncProblem;
-import io.defradb.replication.Problem;
 import io.defradb.replication.gate.changes.PullPage;
 import io.defradb.replication.gate.problem.CommitProblems;
 import io.defradb.schema.CollectionVersion;
@@ -15,7 +15,6 @@ import java.util.Map;
  * thread-safe.
  */
 final class Findings {
-  private static final String MISSING = Problem.Cause.MISSING_COLLECTION.label();
 
   final List<SyncProblem> problems = new ArrayList<>();
   final List<SyncProblem> warnings = new ArrayList<>();
@@ -52,7 +51,7 @@ final class Findings {
                 () ->
                     problems.add(
                         state.problems.of(
-                            MISSING,
+                            Notice.MISSING_COLLECTION,
                             name,
                             "",
                             typeFailures.getOrDefault(
@@ -76,7 +75,7 @@ final class Findings {
     if (collection.policy() != null) {
       warnings.add(
           state.problems.of(
-              "protected_collection",
+              Notice.PROTECTED_COLLECTION,
               collection.name(),
               "",
               "the collection has a policy: each side receives only the documents that its identity"
@@ -91,14 +90,17 @@ final class Findings {
     if (!part.error().isEmpty()) {
       problems.add(
           state.problems.of(
-              "invalid_filter", name, "", "the peer cannot use the filter: " + part.error()));
+              Notice.INVALID_FILTER, name, "", "the peer cannot use the filter: " + part.error()));
     } else if (context.isPushed(collection) && !part.isAccepted()
         || !context.pullFilter(collection).isEmpty() && !part.isListed()) {
       unshared.add(
           state.problems.of(
-              MISSING, name, "", typeFailure == null ? describeUnshared(name, part) : typeFailure));
+              Notice.MISSING_COLLECTION,
+              name,
+              "",
+              typeFailure == null ? describeUnshared(name, part) : typeFailure));
     } else if (typeFailure != null) {
-      warnings.add(state.problems.of("types_not_updated", name, "", typeFailure));
+      warnings.add(state.problems.of(Notice.TYPES_NOT_UPDATED, name, "", typeFailure));
     }
   }
 

@@ -2,12 +2,12 @@ package io.defradb.replication.service.sync;
 
 import io.defradb.db.CommitReader;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.libp2p.host.Connection;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Cid;
-import io.defradb.replication.Problem;
 import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.replication.job.follow.IncomingDocuments;
@@ -107,7 +107,7 @@ final class GossipSession implements PeerLink.Session {
       context.services().subscribe(collection.collectionId());
       findings.warnings.add(
           state.problems.of(
-              "unlisted_documents",
+              Notice.UNLISTED_DOCUMENTS,
               collection.name(),
               "",
               "the peer cannot list its documents: those created while this database was not"
@@ -119,7 +119,7 @@ final class GossipSession implements PeerLink.Session {
     if (!filter.isEmpty()) {
       findings.problems.add(
           state.problems.of(
-              "invalid_filter",
+              Notice.INVALID_FILTER,
               collection.name(),
               "",
               "the peer cannot filter what it sends. Pull without a filter, or use a Java node of"
@@ -161,7 +161,7 @@ final class GossipSession implements PeerLink.Session {
         .pushAgain(connection.remotePeer(), unmerged.stream().map(DocId::text).toList());
     findings.problems.add(
         state.problems.of(
-            Problem.Cause.PUSH_FAILED.label(),
+            Notice.PUSH_FAILED,
             collection.name(),
             unmerged.get(0).text(),
             "the peer acknowledges the commits, but does not merge them. It needs the same type"

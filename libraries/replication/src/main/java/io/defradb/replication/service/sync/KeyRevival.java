@@ -7,9 +7,9 @@ import io.defradb.db.Database;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.AccountStore;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.OwnCommits;
-import io.defradb.db.account.Reason;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.identity.Generations;
 import io.defradb.db.identity.InitialCounters;
@@ -59,10 +59,10 @@ final class KeyRevival {
   }
 
   private static List<Lost> candidates(Transaction transaction) {
-    var store = new AccountStore(transaction);
+    var store = new NoticeStore(transaction);
     List<Lost> found = new ArrayList<>();
     for (AccountEntry entry : store.entries()) {
-      if (entry.reason().equals(Reason.DELETED_ID.label())) {
+      if (entry.reason().equals(Notice.DELETED_ID.label())) {
         transaction
             .catalog()
             .activeByName(entry.collection())
@@ -71,7 +71,7 @@ final class KeyRevival {
             .ifPresent(
                 it ->
                     store
-                        .named(Reason.DELETED_ID, it.name())
+                        .named(Notice.DELETED_ID, it.name())
                         .forEach(docId -> found.add(new Lost(it, docId))));
       }
     }
@@ -93,7 +93,7 @@ final class KeyRevival {
       for (StoredDocument saved :
           transaction.documents(Principal.NODE).asOf(collection, head, false, bytes -> {})) {
         createAgain(transaction, collection, head, saved);
-        new AccountStore(transaction).resolve(Reason.DELETED_ID, collection.name(), List.of(docId));
+        new NoticeStore(transaction).resolve(Notice.DELETED_ID, collection.name(), List.of(docId));
         transaction.commit();
         return true;
       }

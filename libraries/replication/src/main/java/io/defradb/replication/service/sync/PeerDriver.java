@@ -2,6 +2,7 @@ package io.defradb.replication.service.sync;
 
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
+import io.defradb.db.account.Notice;
 import io.defradb.document.DocId;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
@@ -67,9 +68,9 @@ final class PeerDriver extends SyncDriver {
       if (peer != null && link.isConnected()) {
         peers.add(peer.toString());
         for (Problem problem : context.links().pushProblems(peer)) {
-          if (problem.cause().effect() == Problem.Effect.WARNING) {
+          if (problem.cause().isHarmless()) {
             warnings.add(link.state.problems.of(problem));
-          } else if (account.unconfirmed() > 0 && problem.cause() != Problem.Cause.UNREACHABLE) {
+          } else if (account.unconfirmed() > 0 && problem.cause() != Notice.UNREACHABLE) {
             problems.add(link.state.problems.of(problem));
           }
         }

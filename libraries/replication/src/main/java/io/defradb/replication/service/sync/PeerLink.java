@@ -1,5 +1,6 @@
 package io.defradb.replication.service.sync;
 
+import io.defradb.db.account.Notice;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.engine.DaemonThreads;
 import io.defradb.error.DefraException;
@@ -87,7 +88,8 @@ final class PeerLink {
       if (role.isNamed() || isConnected) {
         SyncProblem problem =
             isConnected
-                ? state.problems.of("pull_failed", "", "", String.valueOf(failure.getMessage()))
+                ? state.problems.of(
+                    Notice.PULL_FAILED, "", "", String.valueOf(failure.getMessage()))
                 : state.problems.of(PushFailures.ofConnection(failure));
         state.publish(
             new LinkState.Report(

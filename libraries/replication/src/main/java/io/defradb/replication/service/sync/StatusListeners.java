@@ -1,5 +1,6 @@
 package io.defradb.replication.service.sync;
 
+import io.defradb.db.account.Notice;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.engine.DaemonThreads;
@@ -96,7 +97,7 @@ final class StatusListeners {
           || (status.pending() > 0 && !status.peers().isEmpty())) {
         interval = status.problems().isEmpty() ? PUSHING_INTERVAL : PAUSE_MAX;
       } else if (status.warnings().stream()
-          .anyMatch(it -> it.cause().equals(ConflictWarnings.CAUSE))) {
+          .anyMatch(it -> it.cause().equals(Notice.CONFLICT.label()))) {
         interval = PAUSE_MAX;
       }
       deliver(status);

@@ -2,14 +2,12 @@ package io.defradb.replication.service.sync;
 
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.Reason;
-import io.defradb.db.migrate.StrayLens;
+import io.defradb.db.account.Notice;
 import io.defradb.embedded.sync.Sync;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.embedded.sync.SyncStatus;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.replication.Problem;
 import io.defradb.replication.Warning;
 import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.Backoff;
@@ -32,19 +30,19 @@ public abstract class SyncDriver implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   /** The reasons that can end without a change of this database, so that a wait continues. */
-  private static final Set<Reason> PASSING =
-      Set.of(Reason.REJECTED, Reason.NOT_APPLIED, Reason.RECEIVED_NOT_APPLIED);
+  private static final Set<Notice> PASSING =
+      Set.of(Notice.REJECTED, Notice.NOT_APPLIED, Notice.RECEIVED_NOT_APPLIED);
 
   private static final Duration REVIVAL_DELAY = Duration.ofMillis(250);
 
   private final LinkServices services;
-  private final Set<Reason> expected;
+  private final Set<Notice> expected;
   private final KeyRevival revival;
   private final Task revivals;
   private @Nullable SyncStatus closed;
 
   /** Creates a driver. Entries of the account with the {@code expected} reasons are warnings. */
-  protected SyncDriver(LinkServices services, Set<Reason> expected) {
+  protected SyncDriver(LinkServices services, Set<Notice> expected) {
     KeyRevival keys = new KeyRevival(services.database());
     this.services = services;
     this.expected = Set.copyOf(expected);
@@ -133,8 +131,8 @@ public abstract class SyncDriver implements AutoCloseable {
     return faults.isEmpty();
   }
 
-  private static boolean has(AccountEntry entry, Set<Reason> reasons) {
-    return Reason.ofLabel(entry.reason()).filter(reasons::contains).isPresent();
+  private static boolean has(AccountEntry entry, Set<Notice> reasons) {
+    return Notice.ofAccount(entry.reason()).filter(reasons::contains).isPresent();
   }
 
   /**
@@ -167,8 +165,8 @@ public abstract class SyncDriver implements AutoCloseable {
       }
     }
     for (Warning received : services.warnings()) {
-      if (received.cause().equals(Problem.Cause.UNIQUE_INDEX.label())
-          || received.cause().equals(StrayLens.CAUSE)) {
+      if (received.cause().equals(Notice.UNIQUE_INDEX.label())
+          || received.cause().equals(Notice.STRAY_LENS.label())) {
         warnings.add(
             new SyncProblem(
                 services.host().id().toString(),

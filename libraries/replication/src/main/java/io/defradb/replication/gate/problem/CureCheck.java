@@ -6,6 +6,7 @@ import io.defradb.db.CommitReader;
 import io.defradb.db.DocumentReader;
 import io.defradb.db.StoredDocument;
 import io.defradb.db.Transaction;
+import io.defradb.db.account.Cure;
 import io.defradb.db.identity.DeclaredKey;
 import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
@@ -15,56 +16,15 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import io.defradb.schema.IndexDescription;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/**
- * The state of the store that ends the warning about a document. A cure that cannot be verified has
- * not happened.
- *
- * @param subject see the kinds; otherwise empty
- */
-public record Cure(Kind kind, String subject) {
-  /** Leaves the warning until it expires or is acknowledged. */
-  public static final Cure NONE = new Cure(Kind.NONE, "");
-
-  /** The ordinals are stored. */
-  public enum Kind {
-    NONE,
-    /** The commit whose CID is the subject is applied. */
-    APPLIED,
-    /** The last write of each field has won. */
-    WON,
-    /** No other document has the unique values. The subject has the fields, joined by commas. */
-    UNIQUE,
-    /** The rights of a closed document have arrived. */
-    OPENED,
-    ERASED,
-    /** A later write has replaced the concurrent values of the field that is the subject. */
-    REWRITTEN,
-    /**
-     * No relationship of the subject is granted. Each line has a relation, a space and an actor.
-     */
-    REVOKED
-  }
-
-  /** Creates a cure without a subject. */
-  public Cure(Kind kind) {
-    this(kind, "");
-  }
-
-  /** Creates the cure that needs some relationships of a document to be revoked. */
-  public static Cure revoked(Collection<DocumentRights.Key> relationships) {
-    return new Cure(
-        Kind.REVOKED, relationships.stream().map(Cure::line).collect(Collectors.joining("\n")));
-  }
-
-  private static String line(DocumentRights.Key relationship) {
-    return relationship.relation() + " " + relationship.actor();
+/** Decides whether the cure of a document has happened. */
+public record CureCheck(Cure.Kind kind, String subject) {
+  public static CureCheck of(Cure cure) {
+    return new CureCheck(cure.kind(), cure.subject());
   }
 
   /** Returns whether the warning about a document has ended. */
@@ -87,7 +47,7 @@ public record Cure(Kind kind, String subject) {
           collection != null
               && transaction.rights().relationships(collection, docId).entrySet().stream()
                   .filter(it -> it.getValue().isGranted())
-                  .noneMatch(it -> subject.lines().anyMatch(line(it.getKey())::equals));
+                  .noneMatch(it -> subject.lines().anyMatch(Cure.line(it.getKey())::equals));
       case ERASED ->
           collection != null
               && transaction.markers().erasedAt(collection.collectionId(), docId).isPresent();
