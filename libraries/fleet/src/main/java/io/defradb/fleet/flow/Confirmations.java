@@ -11,14 +11,13 @@ import io.defradb.replication.Sharing;
 import io.defradb.replication.gate.changes.CheckResult;
 import io.defradb.replication.gate.changes.Checkpoints;
 import io.defradb.replication.gate.changes.PullRequest;
+import io.defradb.replication.job.reconcile.Answer;
+import io.defradb.replication.job.reconcile.Occasion;
+import io.defradb.replication.job.reconcile.Question;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.pull.PullClient;
 import io.defradb.replication.service.LinkServices;
-import io.defradb.schedule.Backoff;
-import io.defradb.schedule.Outcome;
-import io.defradb.schedule.Task;
 import io.defradb.schedule.TaskScope;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -29,8 +28,7 @@ import java.util.function.Supplier;
  * scope only, after the check.
  */
 final class Confirmations {
-  private static final Duration DELAY = Duration.ofMinutes(5);
-  private static final Duration EARLY_DELAY = Duration.ofSeconds(5);
+
   private static final int FAR_AHEAD_ENTRIES = 10_000;
 
   private final LinkServices services;
@@ -39,7 +37,6 @@ final class Confirmations {
   private final TaskScope scope;
   private final PullClient client;
   private final PeerId hub;
-  private final Task task;
 
   /** Whether a hub has yet to confirm the current run of the other hub. */
   private boolean isFirst;
@@ -52,17 +49,15 @@ final class Confirmations {
     this.scope = scope;
     this.client = new PullClient(connection);
     this.hub = connection.remotePeer();
-    this.task = scope.task(Backoff.LOCAL, this::confirm);
+    services.reconcilers().add(hub, Question.CONFIRMATION, scope, this::confirm);
     this.isFirst = plan.get().linksAll();
   }
 
   /** Schedules a confirmation, because the log has grown. */
   void changed() {
-    if (isFirst || isFarAhead()) {
-      task.request(EARLY_DELAY);
-    } else if (task.isIdle()) {
-      task.request(services.scheduler().vary(DELAY));
-    }
+    services
+        .reconcilers()
+        .note(hub, isFirst || isFarAhead() ? Occasion.FAR_AHEAD : Occasion.UNCONFIRMED);
   }
 
   /** Returns whether the check after a restart would have to name many commits. */
@@ -72,7 +67,7 @@ final class Confirmations {
         > FAR_AHEAD_ENTRIES;
   }
 
-  private Outcome confirm() {
+  private Answer confirm() {
     HubRecord last = HubRecord.load(database, hub);
     try (Transaction transaction = services.database().begin(true)) {
       var progress = new PushProgress(transaction, hub);
@@ -95,9 +90,10 @@ final class Confirmations {
             result -> store(result, filters, last.confirmed(), seq, checkpoint));
       }
       isFirst = false;
-      return progress.isBehind()
-          ? new Outcome.Repeat(isFarAhead() ? EARLY_DELAY : services.scheduler().vary(DELAY))
-          : Outcome.DONE;
+      if (!progress.isBehind()) {
+        return Answer.NOTHING;
+      }
+      return isFarAhead() ? Answer.MORE : Answer.OPEN;
     }
   }
 

@@ -85,7 +85,7 @@ final class HubSession implements FollowerListener {
             POLLING,
             describer,
             this);
-    var check = new WithheldCheck(services.accounting(), scope, connection, context.onChange());
+    var check = new WithheldCheck(services, scope, connection, context.onChange());
     this.withheld = check;
     this.delivery =
         new DeliveryCheck(

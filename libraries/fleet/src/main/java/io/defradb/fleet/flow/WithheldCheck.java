@@ -1,17 +1,19 @@
 package io.defradb.fleet.flow;
 
 import io.defradb.libp2p.host.Connection;
+import io.defradb.libp2p.peer.PeerId;
 import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.gate.changes.CheckResult;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.job.account.Accounting;
+import io.defradb.replication.job.reconcile.Answer;
+import io.defradb.replication.job.reconcile.Occasion;
+import io.defradb.replication.job.reconcile.Question;
+import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.replication.protocol.pull.PullClient;
-import io.defradb.schedule.Backoff;
-import io.defradb.schedule.Outcome;
-import io.defradb.schedule.Task;
+import io.defradb.replication.service.LinkServices;
 import io.defradb.schedule.TaskScope;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,41 +28,42 @@ import java.util.Set;
  * document is no longer withheld if the hub lacks its creation. Used in its scope only.
  */
 final class WithheldCheck {
-  /** The last pushes of the previous flows end within this time. */
-  private static final Duration DELAY = Duration.ofSeconds(10);
 
-  /** The first question can overtake a push, so a second one follows after the delay. */
+  /** The first question can overtake a push, so a second one follows later. */
   private static final int QUESTIONS_MAX = 2;
 
   private final Accounting accounting;
   private final TaskScope scope;
   private final PullClient client;
   private final Runnable onChange;
-  private final Task task;
+  private final Reconcilers reconcilers;
+  private final PeerId hub;
 
   /** How many checks have found each withheld commit since the last request. */
   private final Map<Cid, Long> checks = new HashMap<>();
 
-  WithheldCheck(Accounting accounting, TaskScope scope, Connection connection, Runnable onChange) {
-    this.accounting = accounting;
+  WithheldCheck(LinkServices services, TaskScope scope, Connection connection, Runnable onChange) {
+    this.accounting = services.accounting();
+    this.reconcilers = services.reconcilers();
+    this.hub = connection.remotePeer();
     this.scope = scope;
     this.client = new PullClient(connection);
     this.onChange = onChange;
-    this.task = scope.task(Backoff.LOCAL, this::ask);
+    reconcilers.add(hub, Question.WITHHELD, scope, this::ask);
   }
 
   /** Schedules a check, because the connection is new or the plan may have changed. */
   void request() {
     checks.clear();
-    task.request(DELAY);
+    changed();
   }
 
   /** Schedules a check of further commits, because the log has grown. */
   void changed() {
-    task.request(DELAY);
+    reconcilers.note(hub, Occasion.FLOWS_OR_LOG_CHANGED);
   }
 
-  private Outcome ask() {
+  private Answer ask() {
     List<Cid> uncertain = accounting.possiblyDelivered(PullRequest.COMMITS_MAX);
     checks.keySet().retainAll(Set.copyOf(uncertain));
     List<Cid> commits =
@@ -72,7 +75,7 @@ final class WithheldCheck {
           client.check(new PullRequest.Check(Bytes.EMPTY, commits)),
           result -> settle(commits, result));
     }
-    return commits.isEmpty() ? Outcome.DONE : new Outcome.Repeat(DELAY);
+    return commits.isEmpty() ? Answer.NOTHING : Answer.OPEN;
   }
 
   private void settle(List<Cid> commits, CheckResult result) {

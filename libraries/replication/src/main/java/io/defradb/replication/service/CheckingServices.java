@@ -5,6 +5,7 @@ import io.defradb.replication.job.check.PeerChecks;
 import io.defradb.replication.job.check.PeerComparison;
 import io.defradb.replication.job.check.SelfChecks;
 import io.defradb.replication.job.follow.FollowedPeers;
+import io.defradb.replication.job.reconcile.Occasion;
 import io.defradb.replication.protocol.headexchange.CheckClient;
 
 /** Creates the services that check what peers hold, and serves the head exchange with them. */
@@ -12,7 +13,6 @@ final class CheckingServices {
   final FollowedPeers followed = new FollowedPeers();
   final PeerChecks checks;
   final PeerComparison comparison;
-  final SelfChecks selfChecks;
 
   CheckingServices(
       PeerContext context,
@@ -35,8 +35,9 @@ final class CheckingServices {
     checks = new PeerChecks(parts);
     comparison = new PeerComparison(parts, checks, receiving.headExchange);
     transport.protocols.serve(checks.server());
-    selfChecks = new SelfChecks(parts, context.scheduler());
-    pushing.recovery.onFetched(selfChecks::checkSoon);
+    var selfChecks = new SelfChecks(parts, transport.reconcilers, context.scheduler());
+    // A returned commit can belong to a document that has left the flow since.
+    pushing.recovery.onFetched(peer -> transport.reconcilers.note(peer, Occasion.DOUBT));
     pushing.audit.onRemoval(selfChecks::checkAfterRemoval);
     selfChecks.start();
   }

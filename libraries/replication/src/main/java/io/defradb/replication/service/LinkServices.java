@@ -21,6 +21,8 @@ import io.defradb.replication.job.antientropy.HeadReports;
 import io.defradb.replication.job.check.PeerChecks;
 import io.defradb.replication.job.erasure.ErasureExchange;
 import io.defradb.replication.job.follow.FollowedPeers;
+import io.defradb.replication.job.reconcile.Occasion;
+import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.replication.job.replicator.FilterCompiler;
 import io.defradb.replication.job.replicator.Replicators;
 import io.defradb.replication.job.retention.DocumentReturns;
@@ -66,7 +68,7 @@ public final class LinkServices {
     pushing = new PushingServices(context, transport, receiving);
     checking = new CheckingServices(context, transport, receiving, pushing);
     accounting = new Accounting(context.database(), transport.filters, context.clock());
-    accounting.onWithheldChanged(checking.selfChecks::checkAfterConflict);
+    accounting.onWithheldChanged(peer -> transport.reconcilers.note(peer, Occasion.CONFLICT));
     pushing.replicators.beforeChange(accounting::noteDelivered);
     context.database().useDeliveryProgress(accounting);
   }
@@ -112,6 +114,10 @@ public final class LinkServices {
 
   public FilterCompiler filters() {
     return transport.filters;
+  }
+
+  public Reconcilers reconcilers() {
+    return transport.reconcilers;
   }
 
   public Replicators replicators() {

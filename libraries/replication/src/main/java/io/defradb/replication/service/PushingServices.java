@@ -90,6 +90,7 @@ final class PushingServices implements AutoCloseable {
             host,
             target,
             context.events(),
+            transport.reconcilers,
             context.scheduler(),
             context.clock(),
             context.settings().retryIntervals(),
@@ -150,7 +151,9 @@ final class PushingServices implements AutoCloseable {
             context.scheduler(),
             context.clock());
     retention = context.served().retention();
-    audit = new KeeperAudit(host, database, context.scheduler(), context.clock());
+    audit =
+        new KeeperAudit(
+            host, database, transport.reconcilers, context.scheduler(), context.clock());
     host.listen(audit);
     retention.connect(
         new NetworkRetention(

@@ -155,7 +155,13 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
     headSets = new HeadSets(database, workers);
     headExchange =
         new HeadExchange(
-            host, transport.gate, subscriptions, headSets, this::fetchCompared, scheduler);
+            host,
+            transport.gate,
+            subscriptions,
+            headSets,
+            this::fetchCompared,
+            transport.reconcilers,
+            scheduler);
     reports = new HeadReports(headSets);
     used =
         new UsedDocuments(

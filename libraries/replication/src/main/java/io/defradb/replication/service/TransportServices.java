@@ -16,6 +16,7 @@ import io.defradb.replication.gate.Views;
 import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.replication.job.antientropy.HeadExchange;
+import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.replication.job.replicator.FilterCompiler;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.docsync.PeerHeads;
@@ -47,6 +48,7 @@ final class TransportServices implements AutoCloseable {
   final PeerHeads heads;
   final FilterCompiler filters;
   final Views views;
+  final Reconcilers reconcilers;
   final Gate gate;
   final ProtocolRegistry protocols;
   final FlowPacer pacer;
@@ -61,6 +63,8 @@ final class TransportServices implements AutoCloseable {
 
   TransportServices(PeerContext context) {
     Host host = context.host();
+    reconcilers = new Reconcilers(host, context.scheduler());
+    host.listen(reconcilers);
     Database database = context.database();
     Executor workers = context.workers();
     PeerPolicy policy = context.settings().policy();

@@ -20,6 +20,7 @@ import io.defradb.replication.Problem;
 import io.defradb.replication.gate.OpenRules;
 import io.defradb.replication.gate.pacing.FlowPacer;
 import io.defradb.replication.gate.problem.Warnings;
+import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.replication.job.replicator.FilterCompiler;
 import io.defradb.replication.job.replicator.PushTarget;
 import io.defradb.replication.job.replicator.Replicators;
@@ -130,6 +131,7 @@ public final class MemoryNode {
         host,
         target,
         replica.events(),
+        new Reconcilers(host, scheduler),
         scheduler,
         InstantSource.system(),
         List.of(Duration.ofSeconds(30), Duration.ofMinutes(1)),

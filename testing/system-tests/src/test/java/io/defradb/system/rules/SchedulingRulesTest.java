@@ -25,7 +25,7 @@ class SchedulingRulesTest {
     noClasses()
         .that()
         .haveNameNotMatching(
-            ".*\\.(LogWaits|Subscribers|UsedDocuments|BatchDelivery.*|PacingReader|SelfChecks)")
+            ".*\\.(LogWaits|Subscribers|UsedDocuments|BatchDelivery.*|PacingReader|Budget)")
         .should()
         .callMethod(Duration.class, "multipliedBy", long.class)
         .orShould()

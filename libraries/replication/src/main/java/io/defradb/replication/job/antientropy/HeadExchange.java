@@ -14,6 +14,10 @@ import io.defradb.replication.gate.reader.VisibleHeads;
 import io.defradb.replication.job.antientropy.MissingDocuments.FetchCount;
 import io.defradb.replication.job.antientropy.MissingDocuments.Fetched;
 import io.defradb.replication.job.antientropy.Transfer.ExchangedCollection;
+import io.defradb.replication.job.reconcile.Answer;
+import io.defradb.replication.job.reconcile.Occasion;
+import io.defradb.replication.job.reconcile.Question;
+import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.headexchange.ChangeWatches;
 import io.defradb.replication.protocol.headexchange.CollectionComparison;
@@ -26,18 +30,14 @@ import io.defradb.replication.protocol.rpc.ProtocolServer;
 import io.defradb.replication.protocol.topic.SubscribedTopics;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
-import io.defradb.schedule.RetryTimer;
 import io.defradb.schedule.Scheduler;
-import io.defradb.schedule.Task;
 import io.defradb.schema.CollectionVersion;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -56,24 +56,12 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   /** Pause before changed documents are read again, so that their fingerprints are up to date. */
   private static final Duration READ_PAUSE = Duration.ofMinutes(1);
 
-  /** Pause between the exchanges with a peer. */
-  private static final Duration PAUSE = Duration.ofMinutes(1);
-
-  private static final Duration PAUSE_MAX = Duration.ofMinutes(15);
-  private static final Backoff FAILED = Backoff.doubling(Duration.ofSeconds(10), PAUSE_MAX);
-
-  /**
-   * The longer pauses while collections differ in documents that neither side can use, such as
-   * those of a collection that only one node follows.
-   */
-  private static final Backoff FRUITLESS =
-      Backoff.intervals(Backoff.doubling(Duration.ofMinutes(2), PAUSE_MAX).steps());
-
   /** Maximum number of collections that are read before a peer connects. */
   private static final int COLLECTIONS_READ = 128;
 
   private final Host host;
   private final Scheduler scheduler;
+  private final Reconcilers reconcilers;
   private final SubscribedTopics subscriptions;
   private final HeadSets sets;
   private final Gate gate;
@@ -82,9 +70,6 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   private final ExchangeProtocol protocol;
   private final DocumentCollections documentCollections = new DocumentCollections();
 
-  /** The tasks of the connected peers. Used on the host's event loop only. */
-  private final Map<PeerId, Task> tasks = new HashMap<>();
-
   /** Creates the service before the host listens. Its protocol and its watches must be served. */
   public HeadExchange(
       Host host,
@@ -92,7 +77,9 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
       SubscribedTopics subscriptions,
       HeadSets sets,
       DocumentFetcher fetcher,
+      Reconcilers reconcilers,
       Scheduler scheduler) {
+    this.reconcilers = reconcilers;
     this.scheduler = scheduler;
     this.host = host;
     this.subscriptions = subscriptions;
@@ -121,45 +108,22 @@ public final class HeadExchange implements ConnectionListener, AutoCloseable {
   public void identified(Connection connection, Set<String> protocols) {
     PeerId peer = connection.remotePeer();
     if (!protocols.contains(ExchangeProtocol.ID)) {
-      stop(peer);
-    } else if (!tasks.containsKey(peer)) {
-      Set<String> offered = ConcurrentHashMap.newKeySet();
-      var rounds =
-          new CollectionRounds(host.loop(), collection -> exchange(peer, collection, offered));
-      var quiet = new QuietRounds(watches, host.loop(), peer);
-      var fruitless = new RetryTimer(scheduler, FRUITLESS);
-      Task task =
-          scheduler.task(
-              "Exchanging heads",
-              peer,
-              FAILED,
-              () ->
-                  exchange(peer, rounds, quiet)
-                      .thenApply(isFruitless -> next(isFruitless, fruitless)));
-      tasks.put(peer, task);
+      reconcilers.remove(peer, Question.HEADS);
+      return;
+    }
+    Set<String> offered = ConcurrentHashMap.newKeySet();
+    var rounds =
+        new CollectionRounds(host.loop(), collection -> exchange(peer, collection, offered));
+    var quiet = new QuietRounds(watches, host.loop(), peer);
+    if (reconcilers.add(
+        peer,
+        Question.HEADS,
+        () ->
+            exchange(peer, rounds, quiet)
+                .thenApply(isFruitless -> isFruitless ? Answer.OPEN : Answer.SETTLED))) {
       missing.retryFailed();
-      task.request();
+      reconcilers.note(peer, Occasion.IDENTIFIED);
     }
-  }
-
-  private Outcome next(boolean isFruitless, RetryTimer fruitless) {
-    if (isFruitless) {
-      return new Outcome.Repeat(fruitless.backOff());
-    }
-    fruitless.reset();
-    return new Outcome.Repeat(scheduler.vary(PAUSE));
-  }
-
-  @Override
-  public void disconnected(Connection connection) {
-    PeerId peer = connection.remotePeer();
-    if (!host.isConnected(peer)) {
-      stop(peer);
-    }
-  }
-
-  private void stop(PeerId peer) {
-    Optional.ofNullable(tasks.remove(peer)).ifPresent(Task::close);
   }
 
   /**

@@ -1,10 +1,9 @@
 package io.defradb.replication.job.replicator;
 
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.job.reconcile.Answer;
+import io.defradb.replication.job.reconcile.Question;
 import io.defradb.replication.protocol.push.PushLog;
-import io.defradb.schedule.Backoff;
-import io.defradb.schedule.Outcome;
-import io.defradb.schedule.Task;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,27 +15,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The background task that finds the rejected documents that a peer has received by another route.
- * It asks for a few documents at a time, with backoff, and continues at once while it finds some.
- * Thread-safe.
+ * Finds the rejected documents that a peer has received by another route. It asks for a few
+ * documents at a time, and continues at once while it finds some. Thread-safe.
  */
 final class RejectionWatch {
   private static final int PER_ROUND = 8;
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final Duration FIRST_DELAY = Duration.ofSeconds(2);
-  private static final Backoff BACKOFF = Backoff.doubling(FIRST_DELAY, Duration.ofMinutes(5));
 
   private final PeerId peer;
   private final ReplicatorProgress progress;
   private final BatchReader reader;
   private final ReplicatorTask.Setting setting;
   private final Consumer<Set<String>> onReceived;
-  private final Task task;
 
   /** The last name of the previous round; empty at the start of a pass. */
   private String last = "";
 
-  /** Creates the task. {@code onReceived} runs on a worker, with names whose heads the peer has. */
+  /**
+   * Creates the watch. {@code onReceived} runs on a worker, with names whose heads the peer has.
+   */
   RejectionWatch(
       PeerId peer,
       ReplicatorProgress progress,
@@ -48,31 +45,20 @@ final class RejectionWatch {
     this.reader = reader;
     this.setting = setting;
     this.onReceived = onReceived;
-    this.task = setting.scheduler().task("Checking rejected documents", peer, BACKOFF, this::run);
   }
 
-  /** Schedules a round if documents are rejected. */
-  void wake() {
-    if (hasRejections()) {
-      task.request(FIRST_DELAY);
-    }
-  }
-
-  void stop() {
-    task.close();
-  }
-
-  private boolean hasRejections() {
+  boolean hasRejections() {
     return !progress.rejectedAfter("", 1).isEmpty();
   }
 
-  private CompletionStage<Outcome> run() {
+  /** Asks {@link Question#REJECTED}. */
+  CompletionStage<Answer> ask() {
     return hasRejections()
         ? reader.identify(setting.scheduler()).thenCompose(known -> probe())
-        : Outcome.DONE.now();
+        : Answer.NOTHING.now();
   }
 
-  private CompletionStage<Outcome> probe() {
+  private CompletionStage<Answer> probe() {
     List<String> names = progress.rejectedAfter(last, PER_ROUND + 1);
     last = names.size() > PER_ROUND ? names.get(PER_ROUND - 1) : "";
     Set<String> received = ConcurrentHashMap.newKeySet();
@@ -95,11 +81,11 @@ final class RejectionWatch {
     return done.thenApplyAsync(all -> probed(received), setting.scheduler());
   }
 
-  private Outcome probed(Set<String> received) {
-    if (received.isEmpty() || task.isClosed()) {
-      return Outcome.RETRY;
+  private Answer probed(Set<String> received) {
+    if (received.isEmpty()) {
+      return Answer.OPEN;
     }
     onReceived.accept(new TreeSet<>(received));
-    return last.isEmpty() ? Outcome.RETRY : Outcome.Step.CONTINUE;
+    return last.isEmpty() ? Answer.OPEN : Answer.MORE;
   }
 }

@@ -47,7 +47,7 @@ final class ReplicatorProblems {
   /** The listed problems by the name of their item. It is replaced under this object's lock. */
   private volatile Map<String, List<Problem>> listed;
 
-  /** The names that {@link RecheckTask} is pushing, without those that were reported since. */
+  /** The names that {@link Recheck} is pushing, without those that were reported since. */
   private final Set<String> rechecked = new HashSet<>();
 
   /** The lost writes since {@link #takeLostWrites} by DocID, listed or not. Guarded by this. */

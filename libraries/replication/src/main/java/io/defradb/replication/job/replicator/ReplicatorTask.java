@@ -7,6 +7,9 @@ import io.defradb.error.ErrorCode;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.libp2p.transport.EventLoop;
 import io.defradb.libp2p.transport.LinkException;
+import io.defradb.replication.job.reconcile.Occasion;
+import io.defradb.replication.job.reconcile.Question;
+import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.schedule.Backoff;
 import io.defradb.schedule.Outcome;
 import io.defradb.schedule.Scheduler;
@@ -59,7 +62,7 @@ final class ReplicatorTask {
   private final ReplicatorProgress progress;
   private final RetryTask retryTask;
   private final ReplicatorProblems problems;
-  private final RecheckTask recheckTask;
+  private final Reconcilers reconcilers;
   private final RejectionWatch rejectionWatch;
   private final Scheduler scheduler;
   private final Task task;
@@ -76,7 +79,13 @@ final class ReplicatorTask {
   record Setting(
       PushTarget target, Scheduler scheduler, InstantSource clock, List<Duration> retryIntervals) {}
 
-  ReplicatorTask(PeerId peer, ReplicatorStore store, BatchReader reader, Setting setting) {
+  ReplicatorTask(
+      PeerId peer,
+      ReplicatorStore store,
+      BatchReader reader,
+      Setting setting,
+      Reconcilers reconcilers) {
+    this.reconcilers = reconcilers;
     this.peer = peer;
     this.store = store;
     this.reader = reader;
@@ -86,7 +95,9 @@ final class ReplicatorTask {
     this.task = scheduler.task("Pushing commits", peer, backoff, this::step);
     var problemStore = new ProblemStore(store.database(), peer);
     this.problems = new ReplicatorProblems(problemStore, scheduler.loop()::nanoTime);
-    this.recheckTask = new RecheckTask(peer, store, problems, reader, setting);
+    var recheck = new Recheck(peer, store, problems, reader, setting, reconcilers);
+    reconcilers.add(peer, Question.UNAPPLIED, recheck::pushAgain);
+    reconcilers.add(peer, Question.PROBLEMS, recheck::requestProblems);
     this.progress =
         new ReplicatorProgress(
             peer,
@@ -94,17 +105,23 @@ final class ReplicatorTask {
             setting.clock(),
             problems,
             new DiscardedPushes(store.database(), peer, target::mayRepeatLost),
-            recheckTask::wake,
+            () -> reconcilers.note(peer, Occasion.NOT_SHOWN),
             this::watchRejections);
     this.retryTask = new RetryTask(peer, progress, reader, setting, RETRY_PACE);
     this.rejectionWatch = new RejectionWatch(peer, progress, reader, setting, this::pushAgain);
+    reconcilers.add(peer, Question.REJECTED, rejectionWatch::ask);
   }
 
   private void watchRejections() {
-    rejectionWatch.wake();
+    if (rejectionWatch.hasRejections()) {
+      reconcilers.note(peer, Occasion.REJECTION);
+    }
   }
 
   private void pushAgain(Set<String> names) {
+    if (task.isClosed()) {
+      return;
+    }
     retryTask.addFailed(names, () -> store.change(peer, state -> state, names, Set.of()));
     retryTask.pushSoon(names);
   }
@@ -126,8 +143,8 @@ final class ReplicatorTask {
   /** Resumes from the stored state, without waiting for any delay. */
   void start() {
     retryTask.restart();
-    rejectionWatch.wake();
-    recheckTask.connected();
+    watchRejections();
+    reconcilers.note(peer, Occasion.REPLICATOR_STARTED);
     wake();
   }
 
@@ -139,7 +156,7 @@ final class ReplicatorTask {
   /** See {@link Task#connected}. */
   void connected() {
     retryTask.connected();
-    recheckTask.connected();
+    reconcilers.note(peer, Occasion.REPLICATOR_STARTED);
     task.connected();
   }
 
@@ -147,8 +164,7 @@ final class ReplicatorTask {
   void stop() {
     task.close();
     retryTask.stop();
-    recheckTask.stop();
-    rejectionWatch.stop();
+    reconcilers.remove(peer, Question.UNAPPLIED, Question.PROBLEMS, Question.REJECTED);
   }
 
   /** Stores the results that have arrived, and starts to deliver the next batch if it may. */

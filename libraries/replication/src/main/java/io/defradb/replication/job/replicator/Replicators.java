@@ -18,6 +18,7 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.Replicator;
 import io.defradb.replication.gate.scope.Scope;
+import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.schedule.Scheduler;
 import io.defradb.schema.CollectionVersion;
@@ -45,6 +46,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
   private static final Duration RIGHTS_PAUSE = Duration.ofSeconds(30);
 
   private final Database database;
+  private final Reconcilers reconcilers;
   private final Host host;
   private final ReplicatorStore store;
   private final ReplicatorTask.Setting setting;
@@ -67,11 +69,13 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
       Host host,
       PushTarget target,
       EventBus events,
+      Reconcilers reconcilers,
       Scheduler scheduler,
       InstantSource clock,
       List<Duration> retryIntervals,
       FilterCompiler filterCompiler) {
     this.database = database;
+    this.reconcilers = reconcilers;
     this.filterCompiler = filterCompiler;
     this.host = host;
     this.store = new ReplicatorStore(database, peer -> beforeChange.accept(peer));
@@ -119,7 +123,7 @@ public final class Replicators implements ConnectionListener, AutoCloseable {
   private ReplicatorTask newTask(PeerId peer) {
     var reader =
         new BatchReader(database, host.id(), peer, setting.target(), store, filterCompiler);
-    return new ReplicatorTask(peer, store, reader, setting);
+    return new ReplicatorTask(peer, store, reader, setting, reconcilers);
   }
 
   /**

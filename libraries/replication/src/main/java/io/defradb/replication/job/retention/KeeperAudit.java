@@ -14,6 +14,10 @@ import io.defradb.libp2p.host.ConnectionListener;
 import io.defradb.libp2p.host.Host;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
+import io.defradb.replication.job.reconcile.Answer;
+import io.defradb.replication.job.reconcile.Occasion;
+import io.defradb.replication.job.reconcile.Question;
+import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.replication.protocol.keeper.KeeperClient;
 import io.defradb.replication.protocol.keeper.KeeperRequest;
 import io.defradb.schedule.Backoff;
@@ -50,10 +54,8 @@ public final class KeeperAudit implements ConnectionListener {
   private final Executor workers;
   private final InstantSource clock;
   private final KeeperConfirmations confirmations;
+  private final Reconcilers reconcilers;
   private final Task task;
-
-  /** The connected peers that were not asked yet. */
-  private final Set<PeerId> arrived = ConcurrentHashMap.newKeySet();
 
   /** The collections that the other keepers have confirmed since a keeper was last connected. */
   private final Map<PeerId, Set<String>> coveredAbsences = new ConcurrentHashMap<>();
@@ -67,7 +69,13 @@ public final class KeeperAudit implements ConnectionListener {
 
   private volatile Consumer<PeerId> onRemoval = peer -> {};
 
-  public KeeperAudit(Host host, Database database, Scheduler scheduler, InstantSource clock) {
+  public KeeperAudit(
+      Host host,
+      Database database,
+      Reconcilers reconcilers,
+      Scheduler scheduler,
+      InstantSource clock) {
+    this.reconcilers = reconcilers;
     this.clock = clock;
     this.host = host;
     this.database = database;
@@ -109,12 +117,19 @@ public final class KeeperAudit implements ConnectionListener {
    */
   CompletionStage<Void> update(CollectionVersion collection, boolean areOthersNeeded) {
     String id = collection.collectionId();
-    CompletionStage<Boolean> probes = CompletableFuture.completedFuture(false);
+    CompletionStage<?> probes = CompletableFuture.completedFuture(false);
     boolean isUncovered = false;
     for (String name : database.read(it -> new RetentionRecords(it, collection).currentKeepers())) {
       PeerAddresses keeper = KeeperClient.parse(name);
       if (host.isConnected(keeper.id())) {
-        probes = probes.thenCombine(probe(keeper, id), Boolean::logicalOr);
+        probes =
+            probes.thenAcceptBoth(
+                probe(keeper, id),
+                (done, isSilent) -> {
+                  if (isSilent) {
+                    requestProbe(keeper.id());
+                  }
+                });
       } else if (areOthersNeeded) {
         isUncovered |=
             coveredAbsences
@@ -128,7 +143,7 @@ public final class KeeperAudit implements ConnectionListener {
           it -> new RetentionRecords(it, collection).voidConfirmations("a keeper is unreachable"));
     }
     return probes.thenComposeAsync(
-        isProbeOpen -> {
+        done -> {
           if (database.read(it -> new RetentionRecords(it, collection).voidCount()) == 0
               && database.read(it -> EvictionAudit.losses(it, collection)).isEmpty()) {
             return CompletableFuture.completedFuture(null);
@@ -172,8 +187,8 @@ public final class KeeperAudit implements ConnectionListener {
   /** Asks a peer whether its confirmations hold, if it is a keeper. Does not block. */
   private void requestProbe(PeerId peer) {
     if (!isIdle) {
-      arrived.add(peer);
-      task.requestUrgently(Duration.ZERO);
+      reconcilers.add(peer, Question.KEEPER, () -> probe(peer));
+      reconcilers.note(peer, Occasion.KEEPER_IN_DOUBT);
     }
   }
 
@@ -195,10 +210,10 @@ public final class KeeperAudit implements ConnectionListener {
     CompletableFuture<Void> ended =
         Objects.requireNonNull(nextRun.getAndSet(new CompletableFuture<>()));
     return CompletableFuture.completedFuture(null)
-        .thenCompose(started -> probeArrived())
+        .thenApply(started -> dialAbsent())
         .thenComposeAsync(
-            isProbeOpen -> {
-              CompletionStage<Boolean> all = CompletableFuture.completedFuture(isProbeOpen);
+            isAnyAbsent -> {
+              CompletionStage<Boolean> all = CompletableFuture.completedFuture(isAnyAbsent);
               for (EvictionAudit audit : EvictionAudit.due(database, clock.instant())) {
                 all =
                     all.thenComposeAsync(
@@ -212,31 +227,37 @@ public final class KeeperAudit implements ConnectionListener {
         .thenApply(isRepeated -> isRepeated ? Outcome.RETRY : Outcome.DONE);
   }
 
-  /** Returns whether a keeper has not responded. */
-  private CompletionStage<Boolean> probeArrived() {
-    Set<PeerId> peers = Set.copyOf(arrived);
-    arrived.removeAll(peers);
+  /** Asks {@link Question#KEEPER}. The audits that wait for this keeper follow. */
+  private CompletionStage<Answer> probe(PeerId peer) {
     CompletionStage<Boolean> isOpen = CompletableFuture.completedFuture(false);
-    boolean hasKeepers = false;
     try (Transaction transaction = database.begin(true)) {
       for (CollectionVersion collection : transaction.catalog().active()) {
         String id = collection.collectionId();
         for (String name : new RetentionRecords(transaction, collection).keepers()) {
-          hasKeepers = true;
           PeerAddresses keeper = KeeperClient.parse(name);
-          if (peers.contains(keeper.id())
-              && host.isConnected(keeper.id())
-              && KeeperConfirmations.hasConfirmed(transaction, keeper.id(), id)) {
+          if (keeper.id().equals(peer) && KeeperConfirmations.hasConfirmed(transaction, peer, id)) {
             isOpen = isOpen.thenCombine(probe(keeper, id), Boolean::logicalOr);
           }
         }
-        if (dialAbsent(transaction, collection)) {
-          isOpen = isOpen.thenApply(any -> true);
-        }
       }
     }
-    isIdle = !hasKeepers;
-    return isOpen;
+    return isOpen.thenApply(
+        isSilent -> {
+          task.requestUrgently(Duration.ZERO);
+          return isSilent ? Answer.OPEN : Answer.NOTHING;
+        });
+  }
+
+  /** Returns whether a keeper that may have the only copy of documents is absent. */
+  private boolean dialAbsent() {
+    try (Transaction transaction = database.begin(true)) {
+      List<CollectionVersion> kept =
+          transaction.catalog().active().stream()
+              .filter(it -> !new RetentionRecords(transaction, it).keepers().isEmpty())
+              .toList();
+      isIdle = kept.isEmpty();
+      return kept.stream().map(it -> dialAbsent(transaction, it)).reduce(false, Boolean::logicalOr);
+    }
   }
 
   /**
@@ -266,10 +287,11 @@ public final class KeeperAudit implements ConnectionListener {
     return !absent.isEmpty();
   }
 
+  /** Returns whether the keeper has not responded. */
   private CompletionStage<Boolean> probe(PeerAddresses keeper, String collectionId) {
     return confirmations
         .ask(keeper, new ConfirmationRequest(collectionId, "", true, List.of()), false)
-        .thenApply(response -> !response.blockingReason().isEmpty() && arrived.add(keeper.id()));
+        .thenApply(response -> !response.blockingReason().isEmpty());
   }
 
   /**

@@ -8,6 +8,7 @@ import io.defradb.document.DocId;
 import io.defradb.libp2p.testing.MemoryHosts;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.PeerStatus;
+import io.defradb.replication.job.reconcile.Reconcilers;
 import io.defradb.replication.protocol.push.PushLog;
 import io.defradb.replication.testing.MemoryNode;
 import io.defradb.schedule.Scheduler;
@@ -39,13 +40,15 @@ class ReplicatorTaskTest {
   private final CompletableFuture<Void> endless = new CompletableFuture<>();
   private boolean hasNoEnd;
   private boolean areWorkersBusy;
+  private final Scheduler scheduler = new Scheduler(a.host().loop(), this::work, new Random(1));
   private final Replicators replicators =
       new Replicators(
           a.replica().database(),
           a.host(),
           new ScriptedTarget(this::answer),
           a.replica().events(),
-          new Scheduler(a.host().loop(), this::work, new Random(1)),
+          new Reconcilers(a.host(), scheduler),
+          scheduler,
           InstantSource.system(),
           List.of(Duration.ofMinutes(1)),
           FilterCompiler.UNSUPPORTED);
