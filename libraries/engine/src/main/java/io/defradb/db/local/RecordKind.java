@@ -73,7 +73,7 @@ public enum RecordKind {
   PEER_ADDRESS(Space.SYNC, "a", per("address")),
   PULL_POSITION(Space.SYNC, "p", atMost(1_024), KEEPS_DOC_ID),
   PULL_TRUNCATION(Space.SYNC, "t", ONE),
-  FIRST_PULLED(Space.SYNC, "f", per("collection")),
+  FIRST_PULLED(Space.SYNC, "f", per("collection"), ENDS_WITH_COLLECTION),
   FLOW_COLLECTION(Space.SYNC, "c", per("collection")),
   HUB_CONFIRMATION(Space.SYNC, "h", per("hub")),
   HUB_CHECKPOINTS(Space.SYNC, "m", per("hub")),

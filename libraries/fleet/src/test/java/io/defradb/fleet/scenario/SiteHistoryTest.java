@@ -53,11 +53,16 @@ class SiteHistoryTest {
     return values.size();
   }
 
-  private void assertCheapCheck(SimulatedMember device) {
-    long before = device.exchangedBytes();
+  private FleetCheck check(SimulatedMember device) {
     CompletableFuture<FleetCheck> check = device.fleet().check(FleetCheck.Request.ALL);
     fleet.await("the check has ended", check::isDone);
     assertThat(check.join().result()).as("%s", check.join()).isEqualTo(FleetCheck.Result.EQUAL);
+    return check.join();
+  }
+
+  private void assertCheapCheck(SimulatedMember device) {
+    long before = device.exchangedBytes();
+    check(device);
     assertThat(device.exchangedBytes() - before).isLessThan(CHECK_BYTES_MAX);
     fleet.awaitState(fleet.hub, "north", MemberStatus.State.OK);
   }
@@ -91,7 +96,10 @@ class SiteHistoryTest {
 
     assertThat(countNewest(device)).isGreaterThan(500);
     assertThat(device.replication().warnings()).isEmpty();
-    assertCheapCheck(device);
+    // The oldest marker can be within a page, whose other documents the check then names.
+    assertThat(check(device).comparisons().get(0).report().counts().values())
+        .allMatch(count -> count < PAGE);
+    fleet.awaitState(fleet.hub, "north", MemberStatus.State.OK);
   }
 
   @Test

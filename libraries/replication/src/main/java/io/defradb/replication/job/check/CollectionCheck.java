@@ -192,8 +192,7 @@ final class CollectionCheck {
         Optional.ofNullable(own.oldestMarked())
             .or(
                 () ->
-                    new SyncRecords(context.gate().database())
-                        .firstListed(id)
+                    SyncRecords.firstListed(transaction, collection)
                         .filter(any -> expected.isFlow()))
             .orElse(null);
     return new Start(since, new OtherKeepers(context, collection, peer, own.keepers()));

@@ -243,7 +243,7 @@ public final class LogFollower {
         FollowedCollection collection = collections.get(i);
         Cid since = part.since();
         if (since != null) {
-          records.noteFirstListed(collection.version().collectionId(), since);
+          records.noteFirstListed(collection.version(), since);
         }
         if (part.isListed()
             && page.start() != PullPage.Start.RESUMED

@@ -4,6 +4,7 @@ import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
 import io.defradb.db.local.Codec;
+import io.defradb.db.local.GroupedTable;
 import io.defradb.db.local.LocalState;
 import io.defradb.db.local.LocalTable;
 import io.defradb.db.local.LocalValue;
@@ -31,8 +32,10 @@ public record SyncRecords(Database database) {
       LocalTable.of(RecordKind.PULL_POSITION, PeerCodec.KEY, Codec.BYTES);
   private static final LocalValue<Long> TRUNCATION =
       LocalValue.of(RecordKind.PULL_TRUNCATION, Codec.UTF8.map(Long::valueOf, Object::toString));
-  private static final LocalTable<String, Cid> FIRST_LISTED =
-      LocalTable.of(RecordKind.FIRST_PULLED, Codec.UTF8, Codec.CID);
+
+  /** By the number of the collection's truncation steps, because a truncation voids the commit. */
+  private static final GroupedTable<Integer, Long, Cid> FIRST_LISTED =
+      GroupedTable.byCollection(RecordKind.FIRST_PULLED, Codec.VARINT, Codec.CID);
 
   /** Returns the position in a peer's changes; empty = the beginning. */
   Bytes position(PeerId peer) {
@@ -87,15 +90,24 @@ public record SyncRecords(Database database) {
   }
 
   /** Returns the commit at which a collection began, if older documents were left out. */
-  public Optional<Cid> firstListed(String collectionId) {
-    return database.read(it -> FIRST_LISTED.get(it.local(), collectionId));
+  public static Optional<Cid> firstListed(Transaction transaction, CollectionVersion collection) {
+    return FIRST_LISTED
+        .of(transaction.catalog().shortId(collection.collectionId()))
+        .get(transaction.local(), new Forgotten(transaction, collection).truncationSteps());
   }
 
   /** Keeps the commit of an earlier list, whose documents this node has too. */
-  void noteFirstListed(String collectionId, Cid commit) {
-    if (firstListed(collectionId).isEmpty()) {
-      write(local -> FIRST_LISTED.put(local, collectionId, commit));
-    }
+  void noteFirstListed(CollectionVersion collection, Cid commit) {
+    ConflictRetry.OWN.commit(
+        database,
+        it -> {
+          if (firstListed(it, collection).isEmpty()) {
+            LocalTable<Long, Cid> table =
+                FIRST_LISTED.of(it.catalog().shortId(collection.collectionId()));
+            table.clear(it.local());
+            table.put(it.local(), new Forgotten(it, collection).truncationSteps(), commit);
+          }
+        });
   }
 
   private void write(Consumer<LocalState> change) {
