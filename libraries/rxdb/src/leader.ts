@@ -7,17 +7,15 @@ import { type NodeApi, NodeError, REJECTED_TOKEN } from "./node.js";
 import { pause } from "./pause.js";
 import { Pull } from "./pull.js";
 import { Push } from "./push.js";
-import { type Round, Rounds, type State } from "./rounds.js";
+import { type Round, Rounds } from "./rounds.js";
+import type { Condition } from "./status.js";
 
-/** The state of a replication. */
-export interface Status {
-  /** While it is `offline` or `failed`, the replication keeps the edits and retries. */
-  state: State;
+/** The state of a replication. While it is `offline` or `failed`, it keeps the edits and retries. */
+export interface Status extends Condition {
   /** The number of documents with edits that the node has not acknowledged. */
   pending: number;
   /** The collections that the user's roles may not read. They are empty here. */
   denied: string[];
-  error?: string;
 }
 
 const POLL_MS = 20_000;
@@ -33,7 +31,7 @@ export class Leader implements Round {
   private readonly pull: Pull;
   private readonly push: Push;
   private readonly waitMs: number;
-  private state: Pick<Status, "state" | "error"> = { state: "connecting" };
+  private state: Condition = { state: "connecting" };
   private isOpen = false;
 
   constructor(

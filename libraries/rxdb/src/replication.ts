@@ -1,5 +1,5 @@
 import type { RxCollection, RxDatabase } from "rxdb";
-import { BehaviorSubject, distinctUntilChanged, type Observable } from "rxjs";
+import type { Observable } from "rxjs";
 import { withLock } from "./election.js";
 import { guardWrites } from "./instance.js";
 import type { Journal, Problem } from "./journal.js";
@@ -8,9 +8,9 @@ import { Login } from "./login.js";
 import { NodeApi, type Token } from "./node.js";
 import { pause } from "./pause.js";
 import { REMOVED, RemovalWatch } from "./removal.js";
+import { TabStatus } from "./status.js";
 import { type Message, Tabs } from "./tabs.js";
 import { Unreported } from "./unreported.js";
-import { isEqual } from "./values.js";
 
 export interface ReplicationOptions {
   /** The node's address, such as `https://db.example.org:9181`. */
@@ -24,8 +24,6 @@ export interface ReplicationOptions {
   persist?: boolean;
 }
 
-const STOPPED = "the replication has stopped";
-
 /** The interval at which a tab looks for an unannounced removal, and for the return of its user. */
 const WATCH_MS = 5000;
 
@@ -36,12 +34,12 @@ export class Replication {
   /** The stored problems. They stay until they are dismissed, also after a reload. */
   readonly problems$: Observable<Problem[]>;
 
-  private readonly status = new BehaviorSubject<Status>({
-    state: "connecting",
-    pending: 0,
-    denied: [],
-  });
-  private readonly stopped = new AbortController();
+  private readonly status = new TabStatus("the replication has stopped", () => ({
+    reported: this.reported.status,
+    fault: this.login.refusal$.value?.message,
+    counts: this.counts(),
+  }));
+  private readonly stopped = this.status.stopped;
   private readonly tabs: Tabs;
   private readonly ended: Promise<unknown>;
   private readonly login: Login;
@@ -49,7 +47,10 @@ export class Replication {
   private readonly unreported: Unreported;
 
   /** The leader's last status, and whether the node rejects the leader's token. */
-  private reported = { status: this.status.value, needsLogin: false };
+  private reported = {
+    status: { state: "connecting", pending: 0, denied: [] } as Status,
+    needsLogin: false,
+  };
   private rescued: Promise<boolean> | undefined;
 
   /** Is aborted when this tab stops, and when its token begins or ceases to be refused. */
@@ -62,10 +63,10 @@ export class Replication {
     private readonly journal: Journal,
     private readonly options: ReplicationOptions,
   ) {
-    this.status$ = this.status.pipe(distinctUntilChanged<Status>(isEqual));
+    this.status$ = this.status.status$;
     this.problems$ = journal.problems$();
     this.removal = RemovalWatch.of(database);
-    this.login = new Login(options.url, options.token, journal, this.stopped.signal);
+    this.login = new Login(options.url, options.token, journal, this.stopped);
     for (const { storageInstance } of Object.values(options.collections)) {
       guardWrites(storageInstance, () => database.lockedRun(() => this.login.checkWrite()));
     }
@@ -99,7 +100,7 @@ export class Replication {
         this.tabs.fail(refusal.message);
       }
     });
-    this.ended = this.run().catch((error) => this.halt("failed", `${error}`));
+    this.ended = this.run().catch((error) => this.halt(`${error}`));
     void this.watch();
   }
 
@@ -111,7 +112,7 @@ export class Replication {
   }
 
   get isStopped(): boolean {
-    return this.stopped.signal.aborted;
+    return this.stopped.aborted;
   }
 
   /**
@@ -119,9 +120,9 @@ export class Replication {
    * earlier changes of the node have arrived. Rejects if this attempt fails.
    */
   async sync(): Promise<void> {
-    this.stopped.signal.throwIfAborted();
+    this.stopped.throwIfAborted();
     await this.login.check();
-    this.stopped.signal.throwIfAborted();
+    this.stopped.throwIfAborted();
     if (this.login.refusal$.value !== undefined) {
       throw this.login.refusal$.value;
     }
@@ -148,17 +149,16 @@ export class Replication {
 
   /** @internal */
   async close(failure?: string): Promise<void> {
-    this.halt(failure === undefined ? "offline" : "failed", failure ?? STOPPED);
+    this.halt(failure);
     if (failure === undefined) {
       this.status.complete();
     }
     await this.ended;
   }
 
-  private halt(state: Status["state"], error: string): void {
+  private halt(failure?: string): void {
     if (!this.isStopped) {
-      this.stopped.abort(new Error(error));
-      this.status.next({ state, error, ...this.counts() });
+      const error = this.status.end(failure);
       this.candidacy.abort();
       this.unreported.close();
       this.tabs.close(error);
@@ -171,10 +171,8 @@ export class Replication {
   }
 
   private publish(): void {
-    const refusal = this.login.refusal$.value;
     if (!this.isStopped) {
-      const own = refusal && ({ state: "failed", error: refusal.message } as const);
-      this.status.next({ ...this.reported.status, ...own, ...this.counts() });
+      this.status.publish();
     }
   }
 
@@ -190,7 +188,7 @@ export class Replication {
 
   /** Takes the lead if the node accepts the token of this tab. Returns whether it does. */
   private async rescue(): Promise<boolean> {
-    const node = new NodeApi(this.options.url, () => this.token(), this.stopped.signal);
+    const node = new NodeApi(this.options.url, () => this.token(), this.stopped);
     const isAccepted = await node.caller().then(
       () => true,
       () => false,
@@ -205,7 +203,7 @@ export class Replication {
     await this.login.check();
     while (!this.isStopped) {
       await this.removal.check().catch(() => {}); // the leader reports a failing storage
-      await pause(WATCH_MS, this.stopped.signal);
+      await pause(WATCH_MS, this.stopped);
       await this.rescued;
       this.rescued = undefined;
       if (!this.tabs.isLeading && !this.isStopped) {

@@ -2,9 +2,6 @@ import { pause } from "./pause.js";
 
 const BACKOFF_MIN_MS = 500;
 
-/** `offline`: the other side cannot be reached. `failed`: it can, but the sync fails. Both are retried. */
-export type State = "connecting" | "live" | "offline" | "failed";
-
 /** The steps of a sync with one node or browser. */
 export interface Round {
   /** Exchanges changes. Returns a fault that does not end the sync, if there is one. */

@@ -1,7 +1,7 @@
 import type { RxCollection, RxDatabase } from "rxdb";
 import type { Observable } from "rxjs";
 import type { Problem } from "../journal.js";
-import type { State } from "../rounds.js";
+import type { Condition, State } from "../status.js";
 
 /** The key of a user, as `defradb identity new` prints it. */
 export interface Identity {
@@ -28,17 +28,13 @@ export interface PeerOptions {
 export type PeerState = State;
 
 /** The state of the sync with one node or browser. */
-export interface LinkStatus {
+export interface LinkStatus extends Condition {
   id: string;
   isNode: boolean;
-  state: PeerState;
-  error?: string;
 }
 
-export interface PeerStatus {
-  /** The best state among the nodes, or `failed` if this browser cannot store or show changes. */
-  state: PeerState;
-  error?: string;
+/** Its state is the best among the nodes, or `failed` if this browser cannot store or show changes. */
+export interface PeerStatus extends Condition {
   /** The number of this browser's writes that no node has confirmed. */
   unconfirmed: number;
   /** The number of documents with commits, of any author, that one of the nodes lacks. */

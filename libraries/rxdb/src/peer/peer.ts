@@ -2,9 +2,10 @@ import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import { peerIdFromPrivateKey } from "@libp2p/peer-id";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import type { RxCollection } from "rxdb";
-import { BehaviorSubject, distinctUntilChanged, filter, type Observable, of, Subject } from "rxjs";
+import { BehaviorSubject, distinctUntilChanged, type Observable, of, Subject } from "rxjs";
 import { persistence } from "../lifetime.js";
 import { pause } from "../pause.js";
+import { type Condition, TabStatus } from "../status.js";
 import { type Message, Tabs } from "../tabs.js";
 import { isEqual, type Values } from "../values.js";
 import { Catalog, type Member } from "./catalog.js";
@@ -13,14 +14,7 @@ import { messageOf } from "./errors.js";
 import { signerOf } from "./identity.js";
 import { type Context, Leader } from "./leader.js";
 import { parseBrowsers } from "./network.js";
-import type {
-  LinkStatus,
-  Peer,
-  PeerOptions,
-  PeerProblem,
-  PeerState,
-  PeerStatus,
-} from "./options.js";
+import type { LinkStatus, Peer, PeerOptions, PeerProblem, PeerStatus } from "./options.js";
 import { hashOfSum, Replica } from "./replica.js";
 import { recorderOf } from "./storage.js";
 import type { Store } from "./store.js";
@@ -41,7 +35,11 @@ export class TabPeer implements Peer {
   readonly status$: Observable<PeerStatus>;
   readonly problems$: Observable<PeerProblem[]>;
 
-  private readonly status = new BehaviorSubject<PeerStatus | undefined>(undefined);
+  private readonly status = new TabStatus(STOPPED, () => ({
+    reported: this.bestNode(),
+    fault: this.faults.storage ?? this.faults.network,
+    counts: this.counts(),
+  }));
   private readonly problems = new BehaviorSubject<PeerProblem[]>([]);
   private readonly browsers = new BehaviorSubject<string[]>([]);
   private readonly changed = new Subject<boolean>();
@@ -49,7 +47,7 @@ export class TabPeer implements Peer {
   private readonly tabs: Tabs;
 
   /** After a stop, the peer still commits and shows writes, until it is closed. */
-  private readonly stopped = new AbortController();
+  private readonly stopped = this.status.stopped;
   private readonly closed = new AbortController();
   private competed: Promise<unknown> = Promise.resolve();
   private refreshed = new AbortController();
@@ -58,7 +56,7 @@ export class TabPeer implements Peer {
   private links: LinkStatus[] = [];
   /** Whether RxDB shows all that has arrived up to a live link with a node. */
   private isShown = false;
-  private end: Pick<PeerStatus, "state" | "error" | "peers"> | undefined;
+  private totals = { unconfirmed: 0, pending: 0, problems: 0 };
   private isPersistent = false;
   private faults: { storage?: string; network?: string; browsers?: string } = {};
 
@@ -73,7 +71,7 @@ export class TabPeer implements Peer {
     const name = `defradb-peer/${options.database.name}`;
     this.id = peerIdFromPrivateKey(privateKeyFromRaw(store.self.peerKey)).toString();
     this.did = signer.did;
-    this.status$ = this.status.pipe(filter(Boolean), distinctUntilChanged<PeerStatus>(isEqual));
+    this.status$ = this.status.status$;
     this.problems$ = this.problems.pipe(distinctUntilChanged<PeerProblem[]>(isEqual));
     this.context = {
       id: this.id,
@@ -108,13 +106,13 @@ export class TabPeer implements Peer {
       next: (texts) => this.allow(parseBrowsers(texts)),
       error: (error) => this.allow({ ids: [], error: messageOf(error) }),
     });
-    this.stopped.signal.addEventListener("abort", () => subscription.unsubscribe());
+    this.stopped.addEventListener("abort", () => subscription.unsubscribe());
     await this.refresh();
     void persistence(this.options.persist).then((isPersistent) => {
       this.isPersistent = isPersistent;
       this.refreshed.abort();
     });
-    this.competed = this.tabs.compete(this.stopped.signal);
+    this.competed = this.tabs.compete(this.stopped);
     this.ended = Promise.all([this.competed, this.refreshAlways()]);
   }
 
@@ -126,7 +124,7 @@ export class TabPeer implements Peer {
 
   async sync(): Promise<void> {
     await this.refresh();
-    this.stopped.signal.throwIfAborted();
+    this.stopped.throwIfAborted();
     const error = await this.tabs.sync();
     await this.refresh();
     const fault = error ?? this.faults.storage;
@@ -153,13 +151,13 @@ export class TabPeer implements Peer {
   }
 
   async stop(): Promise<void> {
-    this.halt("offline", STOPPED);
+    this.tabs.fail(this.status.end());
     await this.competed;
   }
 
   async close(failure?: string): Promise<void> {
     if (!this.closed.signal.aborted) {
-      this.halt(failure === undefined ? "offline" : "failed", failure ?? STOPPED);
+      this.tabs.fail(this.status.end(failure));
       this.context.catalog.close(failure);
       this.closed.abort();
       this.refreshed.abort();
@@ -171,14 +169,7 @@ export class TabPeer implements Peer {
   }
 
   get isStopped(): boolean {
-    return this.stopped.signal.aborted;
-  }
-
-  private halt(state: PeerState, error: string): void {
-    this.end = { state, error, peers: [] };
-    this.stopped.abort(new Error(error));
-    this.status.next(this.statusOf(this.status.value));
-    this.tabs.fail(error);
+    return this.stopped.aborted;
   }
 
   private recorderOf(collection: RxCollection) {
@@ -252,7 +243,7 @@ export class TabPeer implements Peer {
     } catch (error) {
       this.faults.storage = messageOf(error);
     }
-    await this.publish().catch(() => this.status.next(this.statusOf(this.status.value)));
+    await this.publish().catch(() => this.status.publish());
   }
 
   private async publish(): Promise<void> {
@@ -264,35 +255,32 @@ export class TabPeer implements Peer {
       ...[...this.context.nodes.keys()].map((node) => store.countOwedTo(node)),
     ]);
     if (!this.closed.signal.aborted) {
-      const status = this.statusOf({
+      this.totals = {
         unconfirmed: totals.unconfirmed + uncommitted,
         pending: Math.max(...owed),
         problems: problems.length,
-      });
-      this.context.catalog.fail(status.state === "failed" ? status.error : undefined);
+      };
       this.problems.next(problems);
-      this.status.next(status);
+      const { state, error } = this.status.publish();
+      this.context.catalog.fail(state === "failed" ? error : undefined);
     }
   }
 
-  private statusOf(counts = { unconfirmed: 0, pending: 0, problems: 0 }): PeerStatus {
-    const { unconfirmed, pending, problems } = counts;
+  private bestNode(): Condition {
     const nodes = this.links.filter(({ isNode }) => isNode);
     const best = STATES.flatMap((state) => nodes.filter((it) => it.state === state))[0];
-    const fault = this.faults.storage ?? this.faults.network;
-    const error = fault ?? best?.error ?? this.faults.browsers;
     const isLoading = best === undefined || (best.state === "live" && !this.isShown);
-    const state = fault !== undefined ? "failed" : isLoading ? "connecting" : best.state;
-    const { isPersistent, links: peers } = this;
     return {
-      state,
-      ...(error && { error }),
-      unconfirmed,
-      pending,
-      problems,
-      isPersistent,
-      peers,
-      ...this.end,
+      state: isLoading ? "connecting" : best.state,
+      error: best?.error ?? this.faults.browsers,
+    };
+  }
+
+  private counts(): Omit<PeerStatus, keyof Condition> {
+    return {
+      ...this.totals,
+      isPersistent: this.isPersistent,
+      peers: this.isStopped ? [] : this.links,
     };
   }
 }
