@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Formats the result of a check of a fleet for a terminal. Members report text that is not trusted,
@@ -43,6 +44,7 @@ final class FleetCheckText {
     for (JsonNode hub : check.path("absentHubs")) {
       lines.add("Warning: " + hub.asText() + " has not joined or is revoked, so it keeps no copy.");
     }
+    lines.addAll(ManualLinks.lines(labels(check)));
     lines.add(summary(check, results));
     return lines.stream()
         .map(
@@ -50,6 +52,11 @@ final class FleetCheckText {
                 line.length() > LINE_LENGTH_MAX ? line.substring(0, LINE_LENGTH_MAX) + "..." : line)
         .map(ControlCharacters::escape)
         .toList();
+  }
+
+  /** Returns the kinds of the listed differences, and the causes of what is not verified. */
+  private static Stream<String> labels(JsonNode check) {
+    return Stream.of("kind", "cause").flatMap(name -> check.findValuesAsText(name).stream());
   }
 
   private static String heading(JsonNode comparison) {

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 
 /**
  * Formats the status of a fleet for a terminal. Members report text that is not trusted, so every
@@ -46,7 +47,23 @@ final class FleetTable {
       lines.add("");
       lines.addAll(problems);
     }
+    List<String> links = ManualLinks.lines(members.stream().flatMap(FleetTable::labels));
+    if (!links.isEmpty()) {
+      lines.add("");
+      lines.addAll(links);
+    }
     return lines;
+  }
+
+  /** Returns the state of a member unless it is {@code ok}, and the causes in its account. */
+  private static Stream<String> labels(JsonNode member) {
+    JsonNode account = member.at("/report/account");
+    return Stream.of(
+            List.of(member.path("state").asText()),
+            account.findValuesAsText("reason"),
+            account.findValuesAsText("cause"))
+        .flatMap(List::stream)
+        .filter(label -> !label.equals("ok"));
   }
 
   /** Returns the status of a node that has no description yet, with the reasons. */

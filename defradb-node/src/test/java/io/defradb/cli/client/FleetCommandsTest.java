@@ -152,6 +152,8 @@ class FleetCommandsTest {
             "  bae-1  missing at hub-a: " + ControlCharacters.escape("a\nb"),
             "  and 2 more; --limit lists them",
             "  not verified: a reason",
+            "See docs/reference/status.md#missing",
+            "See docs/reference/status.md#failed",
             "Comparisons: 1 different. Documents missing: 3, repaired: 1.");
     assertThat(requests)
         .containsExactly(
@@ -286,7 +288,10 @@ class FleetCommandsTest {
             "new device silent never - - - - - - - - - - - -",
             "pump device failing 5m hub-a 1\\u001b[2J\\n 2 12 2h ? ? 1.5GB 4 999B 1.0MB site=north",
             "",
-            "pump: cannot apply the description: disk\\rfull\\u202e");
+            "pump: cannot apply the description: disk\\rfull\\u202e",
+            "",
+            "See docs/reference/status.md#silent",
+            "See docs/reference/status.md#failing");
   }
 
   @Test

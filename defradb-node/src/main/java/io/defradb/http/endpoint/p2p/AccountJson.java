@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.p2p;
 
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Notice;
 import io.defradb.document.JsonWriter;
 import io.defradb.replication.Warning;
 import java.util.List;
@@ -17,11 +18,12 @@ public final class AccountJson {
       "state":{"type":"string","enum":["withheld","lost"]},"reason":{"type":"string"},
       "collection":{"type":"string"},"count":{"type":"integer"},
       "docIDs":{"type":"array","items":{"type":"string"}},"remedy":{"type":"string"},
-      "text":{"type":"string"}}}},
+      "text":{"type":"string"},"manual":{"type":"string"}}}},
       "warnings":{"type":"array","items":{"type":"object","properties":{"id":{"type":"string"},
       "cause":{"type":"string"},"collection":{"type":"string"},"count":{"type":"integer"},
       "docIDs":{"type":"array","items":{"type":"string"}},
-      "since":{"type":"string","format":"date-time"},"text":{"type":"string"}}}}\
+      "since":{"type":"string","format":"date-time"},"text":{"type":"string"},
+      "manual":{"type":"string"}}}}\
       """;
 
   private AccountJson() {}
@@ -38,14 +40,16 @@ public final class AccountJson {
       json.beginObject().name("id").string(entry.id()).name("state").string(entry.state().label());
       json.name("reason").string(entry.reason());
       documents(json, entry.collection(), entry.count(), entry.samples());
-      json.name("remedy").string(entry.remedy()).name("text").string(entry.text()).endObject();
+      json.name("remedy").string(entry.remedy()).name("text").string(entry.text());
+      json.name("manual").string(Notice.manual(entry.reason())).endObject();
     }
     json.endArray().name("warnings").beginArray();
     for (Warning warning : warnings) {
       json.beginObject().name("id").string(warning.id()).name("cause").string(warning.cause());
       documents(json, warning.collection(), warning.count(), warning.samples());
       json.name("since").string(warning.since().toString());
-      json.name("text").string(warning.text()).endObject();
+      json.name("text").string(warning.text());
+      json.name("manual").string(Notice.manual(warning.cause())).endObject();
     }
     return json.endArray();
   }

@@ -2,6 +2,7 @@ package io.defradb.http.endpoint.p2p;
 
 import io.defradb.db.account.Account;
 import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.Notice;
 import io.defradb.document.JsonWriter;
 import io.defradb.http.HttpCall;
 import io.defradb.http.Method;
@@ -30,6 +31,7 @@ final class PeerRoutes {
       "LastSuccess":{"type":"string","nullable":true},
       "LastFailure":{"type":"string","nullable":true},
       "Problems":{"type":"array","items":{"type":"object","properties":{"Cause":{"type":"string"},
+      "Manual":{"type":"string"},
       "Collection":{"type":"string"},"DocID":{"type":"string"},"Field":{"type":"string"},
       "Detail":{"type":"string"}}}},
       "Pending":{"type":"integer"},"PendingSeconds":{"type":"integer"},
@@ -130,7 +132,8 @@ final class PeerRoutes {
         json.beginObject().name("Cause").string(problem.cause().label());
         json.name("Collection").string(problem.collection());
         json.name("DocID").string(problem.docId()).name("Field").string(problem.field());
-        json.name("Detail").string(problem.detail()).endObject();
+        json.name("Detail").string(problem.detail());
+        json.name("Manual").string(Notice.manual(problem.cause().label())).endObject();
       }
       json.endArray();
       write(

@@ -383,6 +383,11 @@ public enum Notice {
                 });
   }
 
+  /** Returns the place in the manual that explains a cause, a state or a kind of difference. */
+  public static String manual(String label) {
+    return "docs/reference/status.md#" + label;
+  }
+
   public Severity severity() {
     return severity;
   }
