@@ -133,7 +133,7 @@ final class KeptMessages {
             .add(kept.number());
       }
     }
-    while (count > COUNT_MAX / 10 * 9 || bytes > BYTES_MAX / 10 * 9) {
+    while (count > COUNT_MAX / 10 * 9L || bytes > BYTES_MAX / 10 * 9) {
       remove(Collections.max(byCause.values(), Comparator.comparingInt(Deque::size)).remove());
     }
   }
