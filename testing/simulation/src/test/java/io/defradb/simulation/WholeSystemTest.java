@@ -276,6 +276,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenAPredecessorsWriteThatHadLost_whenTheNewDevicePushesIt_thenNoLossIsReported() {
+    Simulation.Result result =
+        Simulation.run(
+            510409,
+            Catalog.parse(
+                "source,writes,keys,used_documents,counters,protected_documents,several_hubs,new_fields,narrower_flows,evictions,one_accident,slow_links,reinstallations,new_labels,lake,task_kills,version_switches"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenANewHubWithoutTheFilteredType_whenASnapshotContinuesThere_thenTheTaskSurvives() {
     Simulation.Result result =
         Simulation.run(

@@ -4,6 +4,7 @@ import io.defradb.cache.LruMap;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Notice;
 import io.defradb.db.account.NoticeStore;
+import io.defradb.db.account.OwnCommits;
 import io.defradb.document.DocId;
 import io.defradb.document.DocIds;
 import io.defradb.error.DefraException;
@@ -264,6 +265,17 @@ final class ReplicatorProblems {
         && (hasCommit(problem, transaction) || hasEvictedCommit(problem, transaction));
   }
 
+  /** A device also pushes its predecessor's commits, and hears which of them had lost. */
+  private boolean isOnlyInherited(DocId docId) {
+    try (Transaction transaction = store.database().begin(true)) {
+      var own = new OwnCommits(transaction.commits());
+      return own.commits()
+          .compositeHeads(docId)
+          .filter(heads -> !heads.isEmpty() && own.areAll(heads, it -> !OwnCommits.isOwn(it)))
+          .isPresent();
+    }
+  }
+
   private static boolean hasEvictedCommit(Problem problem, Transaction transaction) {
     return !problem.docId().isEmpty()
         && transaction
@@ -302,6 +314,7 @@ final class ReplicatorProblems {
             found.values().stream()
                 .flatMap(List::stream)
                 .filter(problem -> problem.cause() == Notice.LOST_WRITE)
+                .filter(problem -> !isOnlyInherited(new DocId(problem.docId())))
                 .forEach(problem -> lostWrites.put(problem.docId(), problem)));
     Map<String, List<Problem>> next = new TreeMap<>(listed);
     try (Transaction transaction = store.database().begin(true)) {
