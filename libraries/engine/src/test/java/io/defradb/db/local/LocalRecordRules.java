@@ -58,7 +58,7 @@ public final class LocalRecordRules {
     return RecordKind.SWEPT_DOCUMENT.exists(local)
         ? List.of()
         : Markers.ERASED.keys(local).stream()
-            .map(key -> new DocId(key.substring(key.lastIndexOf("bae-"))))
+            .map(key -> new DocId(key.substring(key.indexOf("-") - "bae".length())))
             .flatMap(docId -> Stream.of(docId.text(), latin1(DocumentKey.uuid(docId))))
             .toList();
   }
