@@ -76,6 +76,19 @@ final class BatchWriter {
    * @throws NodeChangedException if the batch was meant for another node
    */
   void write(Batch batch) throws InterruptedException {
+    // A fault may stop the task. An operator who then skips its record must skip no earlier record.
+    List<PendingRecord> records = batch.records();
+    int valid = (int) records.stream().takeWhile(it -> it.fault() == null).count();
+    if (valid == 0 || valid == records.size()) {
+      store(batch);
+    } else {
+      Batch first = batch.part(records.subList(0, valid), batch.after());
+      store(first);
+      store(batch.part(records.subList(valid, records.size()), first.upTo()));
+    }
+  }
+
+  private void store(Batch batch) throws InterruptedException {
     List<PendingRecord> left = new ArrayList<>(batch.records());
     reportUnmappable(left);
     if (isReducing

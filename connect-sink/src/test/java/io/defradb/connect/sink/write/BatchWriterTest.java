@@ -8,10 +8,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.defradb.connect.sink.dlq.DeadLetters;
 import io.defradb.connect.sink.mapping.Operation;
 import io.defradb.connect.sink.mapping.Row;
+import io.defradb.connect.sink.mapping.UnmappableRecordException;
 import io.defradb.connect.sink.metrics.SinkMetrics;
 import io.defradb.connect.sink.write.IngestClient.PeerProgress;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
+import io.defradb.replication.job.reconcile.Answer;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -67,6 +69,43 @@ class BatchWriterTest {
     assertThat(reported).containsExactly(0L, 6L, 12L);
     assertThat(node.stored).hasSize(10).doesNotContain(0L, 6L, 12L);
     assertThat(node.position).isEqualTo(12);
+  }
+
+  @Test
+  void givenAnUnmappableRecordThatStopsTheTask_thenAllEarlierRecordsAreStored() {
+    var node = new FakeNode(Set.of(), true);
+    var strict =
+        new BatchWriter(
+            node,
+            new DeadLetters(null, metrics),
+            peers(node, 0),
+            new AdaptiveBatchSize(100),
+            false,
+            0,
+            Duration.ZERO,
+            metrics);
+
+    assertThatThrownBy(() -> strict.write(withFault(batch(5, 9), 2)))
+        .hasMessageContaining("t-0 offset 7");
+
+    assertThat(node.stored).containsExactly(5L, 6L);
+    assertThat(node.position).isEqualTo(6);
+  }
+
+  @Test
+  void givenAnUnmappableRecordThatIsTolerated_thenOnlyItIsReported() throws InterruptedException {
+    var node = new FakeNode(Set.of(), true);
+    writer(node, 0).write(withFault(batch(5, 9), 2));
+    assertThat(reported).containsExactly(7L);
+    assertThat(node.stored).containsExactly(5L, 6L, 8L);
+    assertThat(node.position).isEqualTo(8);
+  }
+
+  private static Batch withFault(Batch batch, int index) {
+    List<PendingRecord> records = new ArrayList<>(batch.records());
+    var fault = new UnmappableRecordException("unknown field", Map.of(), null);
+    records.set(index, new PendingRecord(records.get(index).record(), null, fault));
+    return batch.part(records, batch.after());
   }
 
   @Test
