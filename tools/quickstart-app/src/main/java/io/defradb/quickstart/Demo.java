@@ -53,7 +53,7 @@ record Demo(
           curl %s/api/v0/changes?limit=2
           curl %s/connectors/airports-source/status
           Kafka: %s, topics airports (in) and defradb.Airport (out)
-        Every further change event is shown below. Ctrl-C stops everything.\
+        Every further change of an airport is shown below. Ctrl-C stops everything.\
         """,
         settings.exit().address(),
         settings.entry().address(),
