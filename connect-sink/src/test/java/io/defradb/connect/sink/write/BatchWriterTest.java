@@ -13,7 +13,6 @@ import io.defradb.connect.sink.metrics.SinkMetrics;
 import io.defradb.connect.sink.write.IngestClient.PeerProgress;
 import io.defradb.error.DefraException;
 import io.defradb.error.ErrorCode;
-import io.defradb.replication.job.reconcile.Answer;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.time.InstantSource;
