@@ -128,13 +128,16 @@ public record FetchFilter(
     return until > clock.instant().getEpochSecond() ? 0 : until;
   }
 
-  /** Returns the documents that the peer had at a time. It compares ages, because clocks differ. */
+  /**
+   * Returns the documents that the peer had at a time. It compares ages, because clocks differ. The
+   * peer rounds an age up, so only a greater age proves that a commit is not newer.
+   */
   private CompletionStage<List<DocumentHeads>> olderThan(
       long epochSecond, PeerId peer, CollectionVersion collection, List<DocumentHeads> documents) {
     if (!returns.host().peers().protocols(peer).contains(KeeperRequest.PROTOCOL)) {
       return CompletableFuture.completedFuture(List.of());
     }
-    long ageMin = Math.max(1, clock.instant().getEpochSecond() - epochSecond);
+    long elapsed = Math.max(1, clock.instant().getEpochSecond() - epochSecond);
     List<Cid> heads =
         documents.stream()
             .flatMap(document -> document.heads().stream())
@@ -150,7 +153,7 @@ public record FetchFilter(
             ages -> {
               Set<String> old =
                   IntStream.range(0, heads.size())
-                      .filter(i -> ages.get(i) >= ageMin)
+                      .filter(i -> ages.get(i) > elapsed)
                       .mapToObj(i -> heads.get(i).toString())
                       .collect(Collectors.toSet());
               return documents.stream()
