@@ -209,6 +209,29 @@ class WholeSystemTest {
 
   @Test
   @Tag("long")
+  void givenMarkersThatHaveJustExpired_whenTheHubChangesSuchADocument_thenTheDeviceGetsIt() {
+    Simulation.Result result =
+        Simulation.run(
+            531175,
+            Catalog.parse(
+                "source,writes,keys,filters,moves,deletes,joins,narrower_flows,evictions,aged_devices,sink,one_accident,partitions,full_disks,repeated_commits"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  void givenARevokedDevice_whenItsBacklogArrivesThroughTheOtherHub_thenTheLossEnds() {
+    Simulation.Result result =
+        Simulation.run(
+            5430339,
+            Catalog.parse(
+                "source,writes,keys,new_key,counters,stray_writes,deletes,several_hubs,evictions,aged_devices,fetches,sink,one_accident,partitions,slow_links,revocations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  @Tag("long")
   void givenOneLostDocument_whenTheOlderMarkersGo_thenTheirDocumentsAreNotReportedAsLost() {
     Simulation.Result result =
         Simulation.run(

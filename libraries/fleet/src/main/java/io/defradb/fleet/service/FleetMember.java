@@ -318,6 +318,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
         .ifPresent(visits::poll);
     asHub.ifPresent(acknowledgements::deliver);
     asHub.ifPresent(refresh::poll);
+    asHub.ifPresent(state -> new RevokedBacklogs(this, state).endArrived());
     asHub.flatMap(FleetState::description).ifPresent(partitions::prepare);
     asHub.ifPresent(state -> groupChecks.request());
     if (!updates.isIdle()) { // a change of the schema can take minutes

@@ -299,7 +299,7 @@ record HubOperations(FleetMember member, Duration reportWait) implements Fleet {
     confirmation.check(strandings);
     Consumer<NoticeStore> recordLoss =
         strandings.stream().anyMatch(it -> it.documents() > 0)
-            ? strandings(state).lossOf(revoked)
+            ? new RevokedBacklogs(member, state).lossOf(revoked)
             : account -> {};
     member.histories.recordRevocation(
         () -> member.enrolment.revoke(revoked, keepsCommits, recordLoss));

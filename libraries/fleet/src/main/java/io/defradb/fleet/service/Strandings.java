@@ -1,14 +1,7 @@
 package io.defradb.fleet.service;
 
-import io.defradb.db.account.AccountEntry;
-import io.defradb.db.account.NewestCommit;
-import io.defradb.db.account.Notice;
-import io.defradb.db.account.NoticeStore;
-import io.defradb.db.account.PendingDocuments;
-import io.defradb.document.DocId;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
-import io.defradb.fleet.ReportMark;
 import io.defradb.fleet.Stranding;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
@@ -27,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -72,62 +63,6 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
                     ? "After the revocation, other hubs get only what its devices still have."
                     : "After the revocation, it can deliver nothing."));
     return Stream.concat(backlog.stream(), withheld(revoked).stream()).toList();
-  }
-
-  /**
-   * Returns the write that records as lost what a member's last report has as undelivered. A young
-   * backlog counts only for an offline device, because a connected member is delivering it.
-   */
-  Consumer<NoticeStore> lossOf(Member revoked) {
-    MemberReport report = report(revoked.peer()).orElse(null);
-    if (report == null) {
-      return account -> {};
-    }
-    boolean hasBacklog =
-        Reporter.isStalled(report)
-            || (!state.isHub(revoked.peer())
-                && member.membership.presences(state, revoked.peer()).isEmpty());
-    Predicate<String> isGone = goneBacklogs(revoked, report);
-    return account -> recordLoss(report, hasBacklog, isGone, account);
-  }
-
-  /**
-   * Returns the test for the collections whose backlog no other member sends. A hub's devices send
-   * their writes again, so only its own writes count, unless this hub has them.
-   */
-  private Predicate<String> goneBacklogs(Member revoked, MemberReport report) {
-    ReportMark mark = Optional.ofNullable(report.account()).map(MemberAccount::mark).orElse(null);
-    if (mark == null
-        || !state.isHub(revoked.peer())
-        || !state.description().orElseThrow().peers().isEmpty()) {
-      return collection -> true;
-    }
-    List<NewestCommit> absent = RestoredAccount.absent(mark, member.links.database());
-    return collection -> absent.stream().anyMatch(it -> it.collection().equals(collection));
-  }
-
-  private static void recordLoss(
-      MemberReport report, boolean hasBacklog, Predicate<String> isGone, NoticeStore store) {
-    long unnamed = hasBacklog ? report.backlog() : 0;
-    MemberAccount account = report.account();
-    if (account != null) {
-      for (PendingDocuments part : hasBacklog ? account.pending() : List.<PendingDocuments>of()) {
-        if (isGone.test(part.collection())) {
-          store.add(
-              Notice.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
-        }
-        unnamed -= part.count();
-      }
-      for (AccountEntry entry : account.entries()) {
-        if (entry.state() == AccountEntry.State.WITHHELD) {
-          List<DocId> samples = entry.samples().stream().map(DocId::new).toList();
-          store.add(Notice.REVOKED_BACKLOG, entry.collection(), entry.count(), samples);
-          unnamed -= entry.isUnconfirmed() ? entry.count() : 0;
-        }
-      }
-      unnamed = Math.max(0, unnamed) + account.acknowledgedWithheld();
-    }
-    store.add(Notice.REVOKED_BACKLOG, "", unnamed, List.of());
   }
 
   /** Returns the writes that a member withholds, and could still deliver while it is a member. */

@@ -159,6 +159,25 @@ class StrandingTest {
         .allMatch(docId -> has(pump, docId) && !has(hub, docId));
   }
 
+  @Test
+  void givenABacklogThatHasArrivedSinceTheLastReport_whenRevoked_thenNothingCountsAsLost() {
+    apply(hub, YAML.replace("direction: both", "direction: both, rate: 1KB/s"));
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    fleet.run(Duration.ofMinutes(1));
+    IntStream.range(0, 90).forEach(value -> write(pump, "north", value));
+    fleet.await("it has reported", () -> find(hub, "pump").orElseThrow().report().backlog() > 0);
+    assertThat(fleet.network.schedule().runUntil(() -> count(hub) == 90, Duration.ofMinutes(5)))
+        .as("all has arrived, and the next report has not")
+        .isTrue();
+    pump.kill();
+    fleet.awaitState(hub, "pump", State.SILENT);
+    assertThat(find(hub, "pump").orElseThrow().report().backlog()).isPositive();
+
+    hub.fleet().revoke("pump", true, Confirmation.GIVEN);
+
+    assertThat(hub.replication().account().entries()).isEmpty();
+  }
+
   private static boolean has(SimulatedMember node, String docId) {
     return node.replica().state().get("Reading").toString().contains(docId);
   }

@@ -70,8 +70,13 @@ public record NewKey(World world, Dice dice) implements Feature {
 
   @Override
   public void judge(Verdict verdict) {
+    world.running().forEach(member -> judge(member, verdict));
+  }
+
+  /** A device can keep a deleted part that its flow no longer selects, and get its successor. */
+  private void judge(Member member, Verdict verdict) {
     Map<Object, Copy> byKey = new HashMap<>();
-    for (Copy copy : world.hubs().findFirst().orElseThrow().copies().values()) {
+    for (Copy copy : member.copies().values()) {
       boolean isPart = copy.type().name.equals(PART) && !copy.isDeleted();
       Copy other = isPart ? byKey.put(copy.values().get(SKU), copy) : null;
       if (other != null) {

@@ -1,0 +1,148 @@
+package io.defradb.fleet.service;
+
+import io.defradb.db.ConflictRetry;
+import io.defradb.db.Database;
+import io.defradb.db.account.AccountEntry;
+import io.defradb.db.account.NewestCommit;
+import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
+import io.defradb.db.account.PendingDocuments;
+import io.defradb.document.DocId;
+import io.defradb.fleet.MemberAccount;
+import io.defradb.fleet.MemberReport;
+import io.defradb.fleet.ReportMark;
+import io.defradb.fleet.hub.RegisteredDevice;
+import io.defradb.fleet.signed.Member;
+import io.defradb.fleet.state.FleetState;
+import io.defradb.libp2p.peer.PeerId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps in this hub's account what the last reports of revoked members had as undelivered. Its
+ * methods use the store.
+ */
+record RevokedBacklogs(FleetMember member, FleetState state) {
+  /** The newest write of a device can overtake a larger backlog, so its arrival proves nothing. */
+  private static final int IN_FLIGHT_MAX = 100;
+
+  /**
+   * Returns the write that records as lost what a member's last report has as undelivered. A young
+   * backlog counts only for an offline device, because a connected member is delivering it.
+   */
+  Consumer<NoticeStore> lossOf(Member revoked) {
+    MemberReport report = report(revoked.peer()).orElse(null);
+    if (report == null) {
+      return account -> {};
+    }
+    boolean hasBacklog =
+        Reporter.isStalled(report)
+            || (!state.isHub(revoked.peer())
+                && member.membership.presences(state, revoked.peer()).isEmpty());
+    Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report);
+    return account -> recordLoss(report, hasBacklog, isGone, account);
+  }
+
+  /**
+   * Returns the test for the parts of a backlog that no other member sends. Only the member's own
+   * writes count, unless this hub has received the newest of them since the report.
+   */
+  private Predicate<PendingDocuments> goneBacklogs(Member revoked, MemberReport report) {
+    ReportMark mark = Optional.ofNullable(report.account()).map(MemberAccount::mark).orElse(null);
+    boolean isHub = state.isHub(revoked.peer());
+    if (mark == null || (isHub && !state.description().orElseThrow().peers().isEmpty())) {
+      return part -> true;
+    }
+    Set<String> absent =
+        RestoredAccount.absent(mark, member.links.database()).stream()
+            .filter(it -> it.reason().equals(NewestCommit.PENDING))
+            .map(NewestCommit::collection)
+            .collect(Collectors.toSet());
+    return part -> absent.contains(part.collection()) || (!isHub && part.count() > IN_FLIGHT_MAX);
+  }
+
+  private static void recordLoss(
+      MemberReport report,
+      boolean hasBacklog,
+      Predicate<PendingDocuments> isGone,
+      NoticeStore store) {
+    long unnamed = hasBacklog ? report.backlog() : 0;
+    MemberAccount account = report.account();
+    if (account != null) {
+      for (PendingDocuments part : hasBacklog ? account.pending() : List.<PendingDocuments>of()) {
+        if (isGone.test(part)) {
+          store.add(
+              Notice.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
+        }
+        unnamed -= part.count();
+      }
+      for (AccountEntry entry : account.entries()) {
+        if (entry.state() == AccountEntry.State.WITHHELD) {
+          List<DocId> samples = entry.samples().stream().map(DocId::new).toList();
+          store.add(Notice.REVOKED_BACKLOG, entry.collection(), entry.count(), samples);
+          unnamed -= entry.isUnconfirmed() ? entry.count() : 0;
+        }
+      }
+      unnamed = Math.max(0, unnamed) + account.acknowledgedWithheld();
+    }
+    store.add(Notice.REVOKED_BACKLOG, "", unnamed, List.of());
+  }
+
+  /** Ends the losses of devices whose backlogs have arrived since, through another hub. */
+  void endArrived() {
+    Database database = member.links.database();
+    if (database.read(it -> new NoticeStore(it).entries()).stream()
+        .noneMatch(it -> it.reason().equals(Notice.REVOKED_BACKLOG.label()))) {
+      return;
+    }
+    List<PendingDocuments> arrived = new ArrayList<>();
+    Set<String> lost = new HashSet<>();
+    for (RegisteredDevice device : member.membership.registry().all()) {
+      Member revoked = device.member();
+      MemberReport report =
+          state.isRevoked(revoked.peer()) ? report(revoked.peer()).orElse(null) : null;
+      MemberAccount account = report == null ? null : report.account();
+      if (report != null && account != null) {
+        Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report);
+        for (PendingDocuments part : account.pending()) {
+          if (isGone.test(part)) {
+            lost.add(part.sample().text());
+          } else {
+            arrived.add(part);
+          }
+        }
+        account.entries().forEach(entry -> lost.addAll(entry.samples()));
+      }
+    }
+    arrived.removeIf(part -> lost.contains(part.sample().text()));
+    if (database.read(
+        it -> arrived.stream().anyMatch(part -> isShown(part, new NoticeStore(it))))) {
+      ConflictRetry.OWN.commit(
+          database, it -> arrived.forEach(part -> end(part, new NoticeStore(it))));
+    }
+  }
+
+  private static boolean isShown(PendingDocuments part, NoticeStore store) {
+    return store.isShown(Notice.REVOKED_BACKLOG, part.collection(), part.sample());
+  }
+
+  private static void end(PendingDocuments part, NoticeStore store) {
+    if (isShown(part, store)) {
+      List<DocId> others = new ArrayList<>(store.named(Notice.REVOKED_BACKLOG, part.collection()));
+      others.remove(part.sample());
+      long count = store.count(Notice.REVOKED_BACKLOG, part.collection()) - part.count();
+      store.replace(
+          Notice.REVOKED_BACKLOG, part.collection(), Math.max(others.size(), count), others);
+    }
+  }
+
+  private Optional<MemberReport> report(PeerId peer) {
+    return member.membership.contact(state, peer).map(RegisteredDevice.Contact::report);
+  }
+}
