@@ -231,6 +231,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenAChangeHiddenByAWithheldWrite_whenAFlowUpIsAdded_thenTheAlarmEnds() {
+    Simulation.Result result =
+        Simulation.run(
+            551601,
+            Catalog.parse(
+                "source,writes,counters,filters,stray_writes,deletes,narrower_flows,slow_links,full_disks,lake,more_partitions,new_topics,version_switches,lost_tails"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   @Tag("long")
   void givenOneLostDocument_whenTheOlderMarkersGo_thenTheirDocumentsAreNotReportedAsLost() {
     Simulation.Result result =

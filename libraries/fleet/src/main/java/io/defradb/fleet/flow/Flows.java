@@ -3,6 +3,7 @@ package io.defradb.fleet.flow;
 import io.defradb.db.Transaction;
 import io.defradb.db.account.Account;
 import io.defradb.db.account.Notice;
+import io.defradb.db.account.NoticeStore;
 import io.defradb.embedded.sync.SyncProblem;
 import io.defradb.event.EventBus;
 import io.defradb.fleet.MemberAccount;
@@ -14,6 +15,7 @@ import io.defradb.replication.PeerStatus;
 import io.defradb.replication.Problem;
 import io.defradb.replication.job.account.Destinations;
 import io.defradb.replication.job.follow.PeerProblems;
+import io.defradb.replication.job.reconcile.Occasion;
 import io.defradb.replication.job.replicator.PushProgress;
 import io.defradb.replication.protocol.rights.RightsExchange;
 import io.defradb.replication.service.LinkServices;
@@ -153,6 +155,7 @@ public final class Flows implements AutoCloseable {
   }
 
   private void apply(FlowPlan next) {
+    boolean hasNewFlowsUp = !plan.pushed().equals(next.pushed());
     plan = next;
     PeerId self = services.host().id();
     List<PeerAddresses> hubs = next.hubs().stream().filter(hub -> !hub.id().equals(self)).toList();
@@ -176,6 +179,14 @@ public final class Flows implements AutoCloseable {
     if (next.linksAll()) { // a device keeps its progress until another hub takes it over
       context.pushes().forgetRemoved(next);
     }
+    if (hasNewFlowsUp && hasHiddenChanges()) { // only a check ends that entry
+      links.connected().forEach(hub -> services.reconcilers().note(hub, Occasion.DOUBT));
+    }
+  }
+
+  private boolean hasHiddenChanges() {
+    return services.database().read(it -> new NoticeStore(it).entries()).stream()
+        .anyMatch(entry -> entry.reason().equals(Notice.HIDDEN_BY_OWN_CHANGE.label()));
   }
 
   private List<HubSession> sessions() {

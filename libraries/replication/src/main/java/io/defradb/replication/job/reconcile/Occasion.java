@@ -6,7 +6,10 @@ import java.util.List;
 public enum Occasion {
   /** The peer has connected, and has the head exchange. */
   IDENTIFIED(Question.HEADS),
-  /** The peer can be checked, or a commit has returned, or one side has removed a collection. */
+  /**
+   * The peer can be checked, or a commit has returned, or one side has removed a collection, or a
+   * new flow may have ended what the last check has found.
+   */
   DOUBT(Question.CHECK),
   /** The peer has changed a document whose withheld write may hide that change. */
   CONFLICT(Question.CHECK),
