@@ -185,9 +185,7 @@ class SweepTest extends LakeFixture {
     assertThat(lake.users()).isEqualTo(ALL);
   }
 
-  @Test
-  void givenADeadLetterOfTheSnapshot_whenItEndsUnderOtherSettings_thenAllRowsStay()
-      throws Exception {
+  private void skipAChangeOfB() {
     Schema text = TestTopic.fields().field("age", Schema.OPTIONAL_STRING_SCHEMA).build();
     lake.deadLetters = new ArrayList<>();
     topic
@@ -196,9 +194,20 @@ class SweepTest extends LakeFixture {
         .addBoolean("defradb.partial", true);
     lake.write(topic);
     assertThat(lake.deadLetters).hasSize(1);
+  }
+
+  private void endASnapshotWithADeadLetter() {
+    topic.beginSnapshot(COMPLETE);
+    skipAChangeOfB();
     topic.seq = 3;
     read("c", "Cid", 3);
     topic.endSnapshot(COMPLETE);
+  }
+
+  @Test
+  void givenADeadLetterOfTheSnapshot_whenItEndsUnderOtherSettings_thenAllRowsStay()
+      throws Exception {
+    endASnapshotWithADeadLetter();
 
     assertThat(write(0, 1)).isFalse();
 
@@ -206,15 +215,25 @@ class SweepTest extends LakeFixture {
   }
 
   @Test
+  void givenADeadLetterOfASnapshot_whenTheIdleNodeRepeatsIt_thenOnlyTheRepetitionSweeps()
+      throws Exception {
+    endASnapshotWithADeadLetter();
+    topic.beginSnapshot(COMPLETE);
+    write(0, 1);
+    assertThat(lake.users()).isEqualTo(ALL);
+
+    read("a", "Ann", 1);
+    readRest();
+    topic.endSnapshot(COMPLETE);
+    write(0, 1);
+
+    assertThat(lake.users()).containsExactly("a Ann 1", "b Bob 1", "c Cid 1");
+  }
+
+  @Test
   void givenADeadLetterOfTheLastChange_whenTheIdleNodeRepeatsItsSnapshot_thenItSweeps()
       throws Exception {
-    Schema text = TestTopic.fields().field("age", Schema.OPTIONAL_STRING_SCHEMA).build();
-    lake.deadLetters = new ArrayList<>();
-    topic
-        .put("b", new Struct(text).put("age", "old"))
-        .headers()
-        .addBoolean("defradb.partial", true);
-    lake.write(topic);
+    skipAChangeOfB();
     read("a", "Ann", 1);
     readRest();
     topic.endSnapshot(COMPLETE);

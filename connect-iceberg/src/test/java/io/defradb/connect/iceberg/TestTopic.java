@@ -74,8 +74,18 @@ final class TestTopic {
 
   /** Ends a snapshot at the feed's current end. The marker is partial if its feed is restored. */
   void endSnapshot(String coverage) {
+    sendMarker("defradb.snapshot.end", coverage);
+  }
+
+  /** Appends the marker that begins a snapshot at the current position, a moment later. */
+  void beginSnapshot(String coverage) {
+    millis++;
+    sendMarker("defradb.snapshot.begin", coverage);
+  }
+
+  private void sendMarker(String header, String coverage) {
     Headers headers = send("marker", null).headers();
-    headers.addString("defradb.snapshot.end", "feed=" + feed + " seq=" + seq + " " + coverage);
+    headers.addString(header, "feed=" + feed + " seq=" + seq + " " + coverage);
     if (feed.equals("restored")) {
       headers.addBoolean("defradb.partial", true);
     }

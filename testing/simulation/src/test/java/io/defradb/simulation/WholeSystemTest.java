@@ -231,6 +231,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenSkippedRecords_whenTheIdleHubRepeatsItsSnapshot_thenTheTableIsSwept() {
+    Simulation.Result result =
+        Simulation.run(
+            551817,
+            Catalog.parse(
+                "without_fleet,source,forgetting_hubs,writes,counters,deletes,one_accident,slow_links,power_cuts,lake,source_filter,offset_changes,more_partitions,truncations,masks"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAChangeHiddenByAWithheldWrite_whenAFlowUpIsAdded_thenTheAlarmEnds() {
     Simulation.Result result =
         Simulation.run(

@@ -85,6 +85,10 @@ public sealed interface Change {
   /** An erasure, after which no file may contain the document. */
   record Erasure(int partition, long offset, String docId) implements Change {}
 
+  /** The marker at the beginning of a repeated snapshot. It changes no row. */
+  record SnapshotBegin(int partition, long offset, String docId, SnapshotCoverage coverage)
+      implements Change {}
+
   /**
    * The marker at the end of a repeated snapshot. No document has its DocID.
    *

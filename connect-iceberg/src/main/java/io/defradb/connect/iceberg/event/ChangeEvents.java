@@ -22,6 +22,8 @@ public final class ChangeEvents {
   /** The column with the group of hubs that has sent the last event of a row. */
   public static final String GROUP = "__group";
 
+  private static final String BEGIN = "defradb.snapshot.begin";
+  private static final String END = "defradb.snapshot.end";
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Set<String> INITIAL_SNAPSHOT = Set.of("first", "true", "last");
 
@@ -107,21 +109,16 @@ public final class ChangeEvents {
         && !hasHeader(record, "defradb.snapshot");
   }
 
-  private static @Nullable Change tombstone(SinkRecord record, String docId) {
+  private static Change tombstone(SinkRecord record, String docId) {
     int partition = record.originalKafkaPartition();
     long offset = record.originalKafkaOffset();
     long millis = Objects.requireNonNullElse(record.timestamp(), 0L);
-    String end = header(record, "defradb.snapshot.end");
-    if (end != null) {
-      try {
-        return new Change.SnapshotEnd(
-            partition, offset, docId, isPartial(record), SnapshotCoverage.parse(end, millis));
-      } catch (IllegalArgumentException e) {
-        throw new RejectedRecordException("its header defradb.snapshot.end cannot be read");
-      }
+    if (hasHeader(record, END)) {
+      return new Change.SnapshotEnd(
+          partition, offset, docId, isPartial(record), coverage(record, END, millis));
     }
-    if (hasHeader(record, "defradb.snapshot.begin")) {
-      return null;
+    if (hasHeader(record, BEGIN)) {
+      return new Change.SnapshotBegin(partition, offset, docId, coverage(record, BEGIN, millis));
     }
     String feed = header(record, "defradb.feedId");
     if (feed == null) {
@@ -129,6 +126,14 @@ public final class ChangeEvents {
     }
     long seq = version(record, number(record, "defradb.seq", 0));
     return new Change.Write(partition, offset, docId, feed, true, seq, false, millis, "", null);
+  }
+
+  private static SnapshotCoverage coverage(SinkRecord record, String name, long millis) {
+    try {
+      return SnapshotCoverage.parse(Objects.toString(header(record, name), ""), millis);
+    } catch (IllegalArgumentException e) {
+      throw new RejectedRecordException("its header " + name + " cannot be read");
+    }
   }
 
   /** Returns the position as of which a record shows a document that has changed at {@code seq}. */

@@ -28,6 +28,7 @@ public final class Batch {
   private final Map<Integer, Long> ends = new HashMap<>();
   private final Map<Integer, Long> readMillis = new HashMap<>();
   private final Map<String, FeedSpan> spans = new HashMap<>();
+  private final Map<Key, SnapshotCoverage> begun = new HashMap<>();
 
   /** The document of each partition whose last change was a delete event. */
   private final Map<Integer, String> deleted = new HashMap<>();
@@ -119,6 +120,10 @@ public final class Batch {
   public void add(Change change) {
     advance(change.partition(), change.offset() + 1);
     boolean followsItsDelete = change.docId().equals(deleted.remove(change.partition()));
+    if (change instanceof Change.SnapshotBegin begin) {
+      begun.put(new Key(begin.docId(), begin.coverage().feed()), begin.coverage());
+      return;
+    }
     if (change instanceof Change.Write write) {
       if (write.isTombstone() && followsItsDelete) {
         return; // The event decides, because a tombstone does not say whether its feed is partial.
@@ -152,9 +157,7 @@ public final class Batch {
     if (change instanceof Change.Write write && write.hasFeed()) {
       spans.merge(write.feed(), FeedSpan.ofSkipped(write), FeedSpan::plus);
     } else if (change instanceof Change.SnapshotEnd end) {
-      SnapshotCoverage ended = end.coverage();
-      var span = new FeedSpan(ended.millis(), ended.millis(), ended.seq(), ended.seq(), Map.of());
-      spans.merge(ended.feed(), span, FeedSpan::plus);
+      spans.merge(end.coverage().feed(), FeedSpan.ofSkipped(end.coverage()), FeedSpan::plus);
     }
   }
 
@@ -185,6 +188,11 @@ public final class Batch {
     return spans;
   }
 
+  /** Returns the last begin marker of each shard and feed. */
+  Collection<SnapshotCoverage> begun() {
+    return begun.values();
+  }
+
   /** Returns the changes in the order of their records. */
   Collection<Change> changes() {
     return changes.values();
@@ -205,6 +213,7 @@ public final class Batch {
   void markCommitted() {
     changes.clear();
     spans.clear();
+    begun.clear();
     isForced = false;
     bytes = 0;
     starts.putAll(ends);

@@ -1,8 +1,11 @@
 package io.defradb.connect.iceberg.table;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.defradb.connect.consumer.SnapshotCoverage;
 import io.defradb.connect.iceberg.event.Change;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The extent of one feed's events among the records that were read.
@@ -11,16 +14,41 @@ import java.util.Map;
  * @param seq the greatest sequence number
  * @param skippedSeq the position of the last snapshot whose events the table may lack; 0 = none
  * @param firstOffsets the offset of the first event in each partition that has one
+ * @param skip orders the snapshots at {@code skippedSeq}; null = none, or an earlier release has
+ *     noted that position
  */
 record FeedSpan(
-    long firstMillis, long lastMillis, long seq, long skippedSeq, Map<Integer, Long> firstOffsets) {
+    long firstMillis,
+    long lastMillis,
+    long seq,
+    long skippedSeq,
+    Map<Integer, Long> firstOffsets,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Skip skip) {
+
+  /**
+   * Tells a snapshot that an idle node has repeated from the snapshot whose events are missing.
+   *
+   * @param millis the table may lack events that were made up to this time
+   * @param beginMillis the time of each shard's last begin marker
+   */
+  record Skip(long millis, Map<Integer, Long> beginMillis) {
+    Skip {
+      beginMillis = Map.copyOf(beginMillis);
+    }
+  }
+
   FeedSpan {
     firstOffsets = Map.copyOf(firstOffsets);
   }
 
   static FeedSpan of(Change.Write write) {
     return new FeedSpan(
-        write.millis(), write.millis(), write.seq(), 0, Map.of(write.partition(), write.offset()));
+        write.millis(),
+        write.millis(),
+        write.seq(),
+        0,
+        Map.of(write.partition(), write.offset()),
+        null);
   }
 
   FeedSpan plus(FeedSpan other) {
@@ -35,11 +63,14 @@ record FeedSpan(
         Math.max(lastMillis, other.lastMillis),
         Math.max(seq, other.seq),
         Math.max(skippedSeq, other.skippedSeq),
-        offsets);
+        offsets,
+        other.skip == null || (skip != null && skip.millis() >= other.skip.millis())
+            ? skip
+            : other.skip);
   }
 
   FeedSpan inNewTopic() {
-    return new FeedSpan(firstMillis, lastMillis, seq, skippedSeq, Map.of());
+    return new FeedSpan(firstMillis, lastMillis, seq, skippedSeq, Map.of(), skip);
   }
 
   /**
@@ -53,12 +84,38 @@ record FeedSpan(
         write.millis(),
         write.seq(),
         write.seq() - (isStreamed ? 1 : 0),
-        Map.of(write.partition(), write.offset()));
+        Map.of(write.partition(), write.offset()),
+        new Skip(write.millis(), Map.of()));
+  }
+
+  /** Returns the span of an end marker whose snapshot the table may lack in part. */
+  static FeedSpan ofSkipped(SnapshotCoverage ended) {
+    long millis = ended.millis();
+    return new FeedSpan(
+        millis, millis, ended.seq(), ended.seq(), Map.of(), new Skip(millis, Map.of()));
+  }
+
+  FeedSpan afterBeginOf(SnapshotCoverage snapshot) {
+    if (skip == null || skippedSeq < snapshot.seq()) {
+      return this;
+    }
+    Map<Integer, Long> begun = new HashMap<>(skip.beginMillis());
+    begun.merge(snapshot.shard(), snapshot.millis(), Math::max);
+    return new FeedSpan(
+        firstMillis, lastMillis, seq, skippedSeq, firstOffsets, new Skip(skip.millis(), begun));
+  }
+
+  /** Returns whether events of an ended snapshot may be among the skipped events. */
+  boolean mayLack(SnapshotCoverage ended) {
+    boolean isRepeated =
+        skip != null
+            && ended.beginsAfter(skip.millis(), skip.beginMillis().getOrDefault(ended.shard(), 0L));
+    return skippedSeq > 0 && skippedSeq >= ended.seq() && !isRepeated;
   }
 
   FeedSpan reaching(long greatestSeq) {
     return new FeedSpan(
-        firstMillis, lastMillis, Math.max(seq, greatestSeq), skippedSeq, firstOffsets);
+        firstMillis, lastMillis, Math.max(seq, greatestSeq), skippedSeq, firstOffsets, skip);
   }
 
   /**

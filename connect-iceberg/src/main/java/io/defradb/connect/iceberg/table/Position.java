@@ -142,6 +142,9 @@ record Position(
               .readMillis()
               .forEach((partition, time) -> next.readMillis.merge(partition, time, Math::max));
           batch.spans().forEach((id, span) -> next.spans.merge(id, span, FeedSpan::plus));
+          for (SnapshotCoverage begun : batch.begun()) {
+            next.spans.computeIfPresent(begun.feed(), (id, span) -> span.afterBeginOf(begun));
+          }
           next.spans.entrySet().stream()
               .sorted(Comparator.comparingLong(span -> -span.getValue().lastMillis()))
               .skip(SPANS_MAX)

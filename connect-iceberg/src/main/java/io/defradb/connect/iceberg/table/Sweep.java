@@ -75,12 +75,10 @@ final class Sweep {
       return reason;
     }
     FeedSpan span = position.spans().get(snapshot.feed());
-    boolean isSkipped =
-        span != null && span.skippedSeq() > 0 && span.skippedSeq() >= snapshot.seq();
-    return isSkipped
+    return (span != null && span.mayLack(snapshot))
             || topic.beginnings().entrySet().stream()
                 .anyMatch(first -> first.getValue() > position.next(first.getKey()))
-        ? "the table may lack records of a snapshot at that position. defradb-compare --repair"
+        ? "the table may lack records of that snapshot. A new snapshot or defradb-compare --repair"
             + " removes the rows"
         : "";
   }

@@ -45,7 +45,9 @@ public record PendingSweeps(
     String reason = rule.blockingReason(snapshot);
     SnapshotCoverage begin = begun.get(snapshot.shard());
     boolean beginsAfterLoss =
-        begin != null && begin.id().equals(snapshot.id()) && begin.millis() > lossMillis;
+        begin != null
+            && begin.id().equals(snapshot.id())
+            && snapshot.beginsAfter(lossMillis, begin.millis());
     return reason.isEmpty() && lossMillis > 0 && !beginsAfterLoss
         ? "records of that snapshot may have been lost or skipped"
         : reason;

@@ -85,6 +85,16 @@ public record SnapshotCoverage(
     return rowFeed.equals(feed) ? rowSeq < seq : formerFeeds.contains(rowFeed);
   }
 
+  /**
+   * Returns whether this ended snapshot has begun after a time.
+   *
+   * @param beginMillis the time of its shard's last begin marker, which can belong to a later
+   *     snapshot at the same position
+   */
+  public boolean beginsAfter(long lossMillis, long beginMillis) {
+    return lossMillis < beginMillis && beginMillis <= millis;
+  }
+
   /** Returns whether the sweep of this snapshot makes that of another snapshot unnecessary. */
   public boolean supersedes(SnapshotCoverage other) {
     return shard == other.shard && feed.equals(other.feed) && seq >= other.seq;

@@ -22,6 +22,20 @@ class PendingSweepsTest {
   }
 
   @Test
+  void givenALossInASnapshot_whenAnotherBeginsAtItsPosition_thenOnlyThatSnapshotSweeps() {
+    var rule = new SweepRule(50, Set.of(), "");
+    PendingSweeps sweeps =
+        PendingSweeps.NONE.afterLoss(10).after(new SnapshotMarker(false, at(30)));
+
+    assertThat(sweeps.blockingReason(at(20), rule)).contains("lost or skipped");
+    assertThat(sweeps.blockingReason(at(40), rule)).isEmpty();
+  }
+
+  private static SnapshotCoverage at(long millis) {
+    return new SnapshotCoverage("a", 68, 0, 1, Set.of(), true, true, millis);
+  }
+
+  @Test
   void givenTheEndsOfTwoFeeds_thenBothSnapshotsArePending() {
     assertThat(PendingSweeps.NONE.after(end("a", 84)).after(end("b", 68)).ended()).hasSize(2);
   }
