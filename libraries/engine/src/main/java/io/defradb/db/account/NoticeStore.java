@@ -141,6 +141,11 @@ public final class NoticeStore {
     return entries;
   }
 
+  /** Returns whether a reason has an entry that is not acknowledged. */
+  public boolean isShown(Notice reason) {
+    return entries().stream().anyMatch(entry -> entry.reason().equals(reason.label()));
+  }
+
   /** Returns whether an entry names a document, and is not acknowledged. */
   public boolean isShown(Notice reason, String collection, DocId docId) {
     StoredNotice entry = read(reason, collection);

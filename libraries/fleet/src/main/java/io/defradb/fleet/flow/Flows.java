@@ -185,8 +185,7 @@ public final class Flows implements AutoCloseable {
   }
 
   private boolean hasHiddenChanges() {
-    return services.database().read(it -> new NoticeStore(it).entries()).stream()
-        .anyMatch(entry -> entry.reason().equals(Notice.HIDDEN_BY_OWN_CHANGE.label()));
+    return services.database().read(it -> new NoticeStore(it).isShown(Notice.HIDDEN_BY_OWN_CHANGE));
   }
 
   private List<HubSession> sessions() {

@@ -92,6 +92,11 @@ public record Membership(
         .or(() -> Optional.ofNullable(reported));
   }
 
+  /** On a hub, returns the last report of a device or another hub. */
+  public Optional<MemberReport> report(FleetState state, PeerId peer) {
+    return contact(state, peer).map(RegisteredDevice.Contact::report);
+  }
+
   /** Returns the earliest time of this hub's clock at which a hub's clock may have shown a time. */
   public Instant earliestOwnTime(PeerId hub, Instant time) {
     return hub.equals(records.self())
@@ -130,15 +135,12 @@ public record Membership(
   }
 
   private long reportedDescription(FleetState state, PeerId peer) {
-    return contact(state, peer)
-        .map(RegisteredDevice.Contact::report)
-        .map(MemberReport::description)
-        .orElse(0L);
+    return report(state, peer).map(MemberReport::description).orElse(0L);
   }
 
   /** Returns whether another hub's record has replaced the last report of a connected member. */
   public boolean isReportReplaced(FleetState state, PeerId peer) {
-    MemberReport stored = contact(state, peer).map(RegisteredDevice.Contact::report).orElse(null);
+    MemberReport stored = report(state, peer).orElse(null);
     return sessions
         .newest(peer)
         .map(session -> session.reported)
@@ -156,11 +158,7 @@ public record Membership(
     Set<String> ids = new TreeSet<>(acknowledged(peer));
     if (!ids.isEmpty()) {
       ids.retainAll(
-          contact(state, peer)
-              .map(RegisteredDevice.Contact::report)
-              .map(MemberReport::account)
-              .map(MemberAccount::ids)
-              .orElse(Set.of()));
+          report(state, peer).map(MemberReport::account).map(MemberAccount::ids).orElse(Set.of()));
     }
     return ids;
   }

@@ -3,7 +3,6 @@ package io.defradb.fleet.service;
 import io.defradb.db.account.PendingDocuments;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
-import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.peer.Membership;
 import io.defradb.fleet.signed.Charter;
 import io.defradb.fleet.signed.Member;
@@ -34,7 +33,7 @@ final class HubDelays {
       if (hub.peer().equals(state.self())) {
         Optional.ofNullable(own).ifPresent(report -> add(hub.name(), report));
       } else if (membership.sessions().isConnected(hub.peer())) {
-        report(hub.peer()).ifPresent(report -> add(hub.name(), report));
+        membership.report(state, hub.peer()).ifPresent(report -> add(hub.name(), report));
       }
     }
   }
@@ -46,10 +45,6 @@ final class HubDelays {
         delays.add(new Delay(sender, hub.name(), report.backlog(), account));
       }
     }
-  }
-
-  private Optional<MemberReport> report(PeerId peer) {
-    return membership.contact(state, peer).map(RegisteredDevice.Contact::report);
   }
 
   /** Returns a sentence for each hub whose changes a member lacks. */
@@ -79,7 +74,8 @@ final class HubDelays {
   private boolean affects(Delay delay, Member device) {
     List<PendingDocuments> parts = delay.account.pending();
     boolean isPartial = parts.stream().mapToLong(PendingDocuments::count).sum() < delay.backlog;
-    return report(device.peer())
+    return membership
+            .report(state, device.peer())
             .map(MemberReport::account)
             .filter(account -> account.source().equals(delay.receiver))
             .isPresent()

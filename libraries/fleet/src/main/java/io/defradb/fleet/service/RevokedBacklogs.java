@@ -14,7 +14,6 @@ import io.defradb.fleet.ReportMark;
 import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
-import io.defradb.libp2p.peer.PeerId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -37,7 +36,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
    * backlog counts only for an offline device, because a connected member is delivering it.
    */
   Consumer<NoticeStore> lossOf(Member revoked) {
-    MemberReport report = report(revoked.peer()).orElse(null);
+    MemberReport report = member.membership.report(state, revoked.peer()).orElse(null);
     if (report == null) {
       return account -> {};
     }
@@ -97,8 +96,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
   /** Ends the losses of devices whose backlogs have arrived since, through another hub. */
   void endArrived() {
     Database database = member.links.database();
-    if (database.read(it -> new NoticeStore(it).entries()).stream()
-        .noneMatch(it -> it.reason().equals(Notice.REVOKED_BACKLOG.label()))) {
+    if (!database.read(it -> new NoticeStore(it).isShown(Notice.REVOKED_BACKLOG))) {
       return;
     }
     List<PendingDocuments> arrived = new ArrayList<>();
@@ -106,7 +104,9 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
     for (RegisteredDevice device : member.membership.registry().all()) {
       Member revoked = device.member();
       MemberReport report =
-          state.isRevoked(revoked.peer()) ? report(revoked.peer()).orElse(null) : null;
+          state.isRevoked(revoked.peer())
+              ? member.membership.report(state, revoked.peer()).orElse(null)
+              : null;
       MemberAccount account = report == null ? null : report.account();
       if (report != null && account != null) {
         Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report);
@@ -140,9 +140,5 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
       store.replace(
           Notice.REVOKED_BACKLOG, part.collection(), Math.max(others.size(), count), others);
     }
-  }
-
-  private Optional<MemberReport> report(PeerId peer) {
-    return member.membership.contact(state, peer).map(RegisteredDevice.Contact::report);
   }
 }

@@ -6,7 +6,6 @@ import io.defradb.fleet.Stranding;
 import io.defradb.fleet.description.Access;
 import io.defradb.fleet.description.Description;
 import io.defradb.fleet.description.FilterImplication;
-import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import io.defradb.libp2p.peer.PeerId;
@@ -68,7 +67,9 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   /** Returns the writes that a member withholds, and could still deliver while it is a member. */
   private Optional<Stranding> withheld(Member revoked) {
     long count =
-        report(revoked.peer())
+        member
+            .membership
+            .report(state, revoked.peer())
             .map(MemberReport::account)
             .map(MemberAccount::countWithheld)
             .orElse(0L);
@@ -153,7 +154,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
   }
 
   private Optional<Stranding> judge(Member affected, String effect, boolean isUnanswered) {
-    MemberReport report = report(affected.peer()).orElse(null);
+    MemberReport report = member.membership.report(state, affected.peer()).orElse(null);
     String name = affected.name();
     if (report != null && report.backlog() > 0) {
       String text =
@@ -191,10 +192,6 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
         .contact(state, peer)
         .map(it -> " since " + it.time().truncatedTo(ChronoUnit.SECONDS))
         .orElse("");
-  }
-
-  private Optional<MemberReport> report(PeerId peer) {
-    return member.membership.contact(state, peer).map(RegisteredDevice.Contact::report);
   }
 
   /**
@@ -242,7 +239,7 @@ record Strandings(FleetMember member, FleetState state, Duration reportWait) {
    * @param asked the report that each member had when it was last asked
    */
   private boolean hasDelivered(PeerId peer, Map<PeerId, Optional<MemberReport>> asked) {
-    Optional<MemberReport> report = report(peer);
+    Optional<MemberReport> report = member.membership.report(state, peer);
     if (report.equals(asked.get(peer))) {
       return false;
     }

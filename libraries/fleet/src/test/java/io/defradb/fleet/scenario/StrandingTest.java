@@ -161,10 +161,7 @@ class StrandingTest {
 
   @Test
   void givenABacklogThatHasArrivedSinceTheLastReport_whenRevoked_thenNothingCountsAsLost() {
-    apply(hub, YAML.replace("direction: both", "direction: both, rate: 1KB/s"));
-    SimulatedMember pump = fleet.join("pump", "", NORTH);
-    fleet.run(Duration.ofMinutes(1));
-    IntStream.range(0, 90).forEach(value -> write(pump, "north", value));
+    SimulatedMember pump = joinSlowPump(90);
     fleet.await("it has reported", () -> find(hub, "pump").orElseThrow().report().backlog() > 0);
     assertThat(fleet.network.schedule().runUntil(() -> count(hub) == 90, Duration.ofMinutes(5)))
         .as("all has arrived, and the next report has not")
@@ -178,16 +175,21 @@ class StrandingTest {
     assertThat(hub.replication().account().entries()).isEmpty();
   }
 
+  private SimulatedMember joinSlowPump(int backlog) {
+    apply(hub, YAML.replace("direction: both", "direction: both, rate: 1KB/s"));
+    SimulatedMember pump = fleet.join("pump", "", NORTH);
+    fleet.run(Duration.ofMinutes(1));
+    IntStream.range(0, backlog).forEach(value -> write(pump, "north", value));
+    return pump;
+  }
+
   private static boolean has(SimulatedMember node, String docId) {
     return node.replica().state().get("Reading").toString().contains(docId);
   }
 
   @Test
   void givenAnOfflineDeviceWhoseLastBacklogWasYoung_whenRevoked_thenTheHubHasItAsLost() {
-    apply(hub, YAML.replace("direction: both", "direction: both, rate: 1KB/s"));
-    SimulatedMember pump = fleet.join("pump", "", NORTH);
-    fleet.run(Duration.ofMinutes(1));
-    IntStream.range(0, 400).forEach(value -> write(pump, "north", value));
+    SimulatedMember pump = joinSlowPump(400);
     apply(hub, YAML.replace("direction: both", "direction: both, rate: 2KB/s")); // causes a report
     fleet.await("it has reported", () -> find(hub, "pump").orElseThrow().report().backlog() > 0);
     pump.kill();
