@@ -90,19 +90,21 @@ record CheckAgreement(World world, Verdict verdict) {
 
   private void requireJustified(FleetCheck.Comparison comparison) {
     CheckReport report = comparison.report();
+    // Expired markers only limit the extent of a check, also beside a true difference.
+    boolean isExtent =
+        world.setup.areHubsForgetting
+            || (!report.unverified().isEmpty()
+                && report.unverified().stream()
+                    .allMatch(it -> it.cause() == Cause.EXPIRED_MARKERS));
     boolean isJustified =
         report.findings().stream()
-                .filter(
-                    it ->
-                        it.kind() != CheckReport.Kind.UNVERIFIED || !world.setup.areHubsForgetting)
+                .filter(it -> it.kind() != CheckReport.Kind.UNVERIFIED || !isExtent)
                 .filter(
                     it ->
                         it.kind() != CheckReport.Kind.LOST
                             || !verdict.isKeeperAlarmAllowed(comparison.member(), it.docId()))
                 .allMatch(finding -> verdict.isAlarmAllowed(report.collection(), finding.docId()))
-            && (report.unverified().isEmpty()
-                || verdict.isAnyAlarmAllowed()
-                || world.setup.areHubsForgetting);
+            && (report.unverified().isEmpty() || verdict.isAnyAlarmAllowed() || isExtent);
     if (!isJustified && comparison.result() != FleetCheck.Result.EQUAL) {
       throw new Violation(RULE, "it reports " + comparison);
     }
