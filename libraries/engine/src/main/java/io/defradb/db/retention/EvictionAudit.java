@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -68,10 +69,17 @@ public final class EvictionAudit {
   private long missing;
   private long unconfirmed;
 
-  /** The document that was evicted first among those with a marker. */
+  /**
+   * Selects the markers of the kind that has expired last. Markers of the other kind can be far
+   * older.
+   */
+  private final Predicate<Eviction> followsExpired;
+
+  /** The oldest document with a marker, if possible of that kind. */
   private @Nullable DocId oldest;
 
   private long oldestSeq = Long.MAX_VALUE;
+  private boolean isOldestOfKind;
   private boolean isOldestLost;
 
   /** Whether an earlier audit has found the oldest document lost, and has judged the others. */
@@ -91,6 +99,7 @@ public final class EvictionAudit {
     this.readableSince = records.get(Figure.READABLE_SINCE);
     this.movedAt = records.get(Figure.MOVED_AT);
     this.expiredSeq = records.hubExpiry().untilSeq(now.getEpochSecond());
+    this.followsExpired = MarkerExpiry.lastExpired(records);
     this.witnesses =
         records.witnessesOfFailed().stream()
             .filter(it -> it.seq() > expiredSeq)
@@ -210,7 +219,9 @@ public final class EvictionAudit {
       return;
     }
     markers++;
-    if (marker.seq() < oldestSeq) {
+    boolean isOfKind = followsExpired.test(marker);
+    if (isOfKind == isOldestOfKind ? marker.seq() < oldestSeq : isOfKind) {
+      isOldestOfKind = isOfKind;
       oldest = docId;
       oldestSeq = marker.seq();
       wasOldestLost = marker.isLost();

@@ -82,6 +82,17 @@ record MarkerExpiry(RetentionContext context, CollectionVersion collection) {
     }
   }
 
+  /** Returns the test for the markers of the kind that has expired last. */
+  static Predicate<Eviction> lastExpired(RetentionRecords records) {
+    RetentionPolicy policy = records.policy();
+    long lastingUntil = records.get(Figure.LASTING_EXPIRED_UNTIL);
+    Kind kind =
+        lastingUntil > 0 && lastingUntil == records.get(Figure.UNMARKED_UNTIL)
+            ? Kind.LASTING
+            : Kind.PASSING;
+    return marker -> policy == null || kind.includes(marker, policy);
+  }
+
   /**
    * Deletes a quarter of the markers of each kind that has too many, and returns their number.
    *

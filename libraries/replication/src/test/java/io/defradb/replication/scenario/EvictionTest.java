@@ -484,6 +484,24 @@ class EvictionTest extends RetentionNodes {
     assertThat(edge.replication().account().entries()).isEmpty();
   }
 
+  @Test
+  void givenAnOldLastingMarker_whenTheKeeperLosesDocumentsWithoutMarkers_thenTheyAreUnverified() {
+    edge.retention().set(READING, maxSize());
+    increment(edge, create(edge, "meter"), 1);
+    run(5);
+    SimulatedDisk.Copy copy = hub.disk().copy();
+    load(0, 50, () -> {});
+
+    hub.kill();
+    hub.disk().restore(copy);
+    hub.start();
+    run(120);
+
+    assertThat(edge.replication().account().entries())
+        .extracting(AccountEntry::reason)
+        .containsExactlyInAnyOrder(Reason.KEEPER_LOST.label(), Reason.KEEPER_UNVERIFIED.label());
+  }
+
   /** Starts another keeper, and limits the size of the readings. */
   private SimulatedNode secondKeeper(int confirmations) {
     SimulatedNode other = node("other", true);
