@@ -242,6 +242,29 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenARelayedUnsignedUpdate_whenADeletionFollowsIt_thenNoLossStays() {
+    Simulation.Result result =
+        Simulation.run(
+            580125,
+            Catalog.parse(
+                "without_fleet,source,writes,keys,counters,moves,deletes,evictions,erasures,sink,one_accident,kills,partitions,repeated_commits,lake,more_partitions,new_topics,compactions,lost_tails"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
+  @Tag("long")
+  void givenALostDocumentWithAnOldLastingMarker_thenExpiredMarkersAreNotInDoubt() {
+    Simulation.Result result =
+        Simulation.run(
+            580218,
+            Catalog.parse(
+                "writes,keys,counters,filters,deletes,several_hubs,narrower_flows,evictions,aged_devices,fetches,sink,kills,slow_links,dead_hubs,new_labels"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAChangeHiddenByAWithheldWrite_whenAFlowUpIsAdded_thenTheAlarmEnds() {
     Simulation.Result result =
         Simulation.run(

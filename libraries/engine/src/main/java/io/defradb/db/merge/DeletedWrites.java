@@ -9,7 +9,10 @@ import io.defradb.multiformats.Cid;
 import io.defradb.schema.CollectionVersion;
 import java.util.List;
 
-/** Records this node's writes as lost when a deletion arrives whose author had not seen them. */
+/**
+ * Records this node's writes as lost when a deletion arrives whose author had not seen them, and
+ * ends that report when the deletion follows all writes.
+ */
 final class DeletedWrites {
   private DeletedWrites() {}
 
@@ -21,10 +24,19 @@ final class DeletedWrites {
       DocId docId,
       List<Cid> heads) {
     var own = new OwnCommits(commits);
-    Cid head = heads.size() > 1 ? own.ownHead(heads).orElse(null) : null;
+    List<DocId> document = List.of(docId);
+    if (heads.size() == 1) {
+      // A peer cannot tell a relayed write without a signature from an equal write of another node.
+      // A returning history has no own commits, and its other branches may still follow.
+      if (store.isShown(Notice.DELETED_DOCUMENT, collection.name(), docId)
+          && own.hasAny(heads, 0, any -> true)) {
+        store.resolve(Notice.DELETED_DOCUMENT, collection.name(), document);
+      }
+      return;
+    }
+    Cid head = own.ownHead(heads).orElse(null);
     if (head != null) {
       boolean isNew = own.isCreationUnseen(head, heads);
-      List<DocId> document = List.of(docId);
       // The response to a push may have recorded the loss already, with less knowledge.
       store.resolve(
           isNew ? Notice.DELETED_DOCUMENT : Notice.DELETED_ID, collection.name(), document);
