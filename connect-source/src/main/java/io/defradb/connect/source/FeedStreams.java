@@ -235,6 +235,7 @@ final class FeedStreams implements AutoCloseable {
   private void closeStreams() {
     streams.forEach(ShardStream::close);
     streams.clear();
+    incremental.readAgain();
     resent.readAgain();
     metrics.queue().forget();
   }

@@ -265,6 +265,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenAWaitingChunk_whenTheHubIsRestored_thenItDoesNotFollowTheNewSnapshot() {
+    Simulation.Result result =
+        Simulation.run(
+            591112,
+            Catalog.parse(
+                "without_fleet,source,writes,moves,deletes,cuts,sink,kills,partitions,slow_links,full_disks,repeated_commits,restores,lake,source_filter,task_kills,version_switches"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAChangeHiddenByAWithheldWrite_whenAFlowUpIsAdded_thenTheAlarmEnds() {
     Simulation.Result result =
         Simulation.run(

@@ -52,7 +52,11 @@ public final class IncrementalSnapshots {
    * @param after last document that was read, even if it is excluded
    */
   private record Chunk(
-      long seq, boolean isLast, String after, Map<String, Change<Struct>> documents) {}
+      String feedId,
+      long seq,
+      boolean isLast,
+      String after,
+      Map<String, Change<Struct>> documents) {}
 
   private final SourceSettings settings;
   private DefraClient client;
@@ -145,6 +149,11 @@ public final class IncrementalSnapshots {
   /** Continues on another hub. The chunk that was read from the former one is read again. */
   public void continueOn(DefraClient hub) {
     client = hub;
+    readAgain();
+  }
+
+  /** Drops the chunk that was read, because the stream continues elsewhere. */
+  public void readAgain() {
     chunk = null;
   }
 
@@ -223,6 +232,10 @@ public final class IncrementalSnapshots {
       }
       chunk = held;
     }
+    if (!held.feedId().equals(reached.feedId())) {
+      readAgain(); // The stream is about to notice the new feed.
+      return List.of();
+    }
     if (reached.seq() < held.seq()) {
       return List.of();
     }
@@ -289,7 +302,7 @@ public final class IncrementalSnapshots {
         }
       }
       moved.removeOutdated(documents.values());
-      return new Chunk(stream.seq(), isLast, last, documents);
+      return new Chunk(stream.feedId(), stream.seq(), isLast, last, documents);
     }
   }
 }

@@ -116,6 +116,16 @@ class IncrementalSnapshotsTest {
   }
 
   @Test
+  void givenAStreamOfAnotherFeed_whenItPassesThePositionOfAChunk_thenTheChunkIsNotSent()
+      throws Exception {
+    snapshots.begin("1", List.of(PARTITION), Map.of(), this::note);
+    var former = Map.of(PARTITION, new Streaming("former", 20, 0, SnapshotParts.NONE));
+
+    assertThat(snapshots.poll(former, this::note)).isEmpty();
+    assertThat(docIds(snapshots.poll(at(20), this::note))).containsExactly("bae-1", "bae-2");
+  }
+
+  @Test
   void givenLargeDocuments_whenRead_thenAChunkKeepsToTheLimitInBytes() throws Exception {
     photo = "f".repeat(70_000);
     snapshots.begin("1", List.of(PARTITION), Map.of(), this::note);
