@@ -221,6 +221,9 @@ class SweepTest extends LakeFixture {
     topic.beginSnapshot(COMPLETE);
     write(0, 1);
     assertThat(lake.users()).isEqualTo(ALL);
+    assertThat(lake.table().currentSnapshot().summary().get("defradb.position"))
+        .as("release 0.3.0 rejects a further field")
+        .doesNotContain("\"skip\"");
 
     read("a", "Ann", 1);
     readRest();

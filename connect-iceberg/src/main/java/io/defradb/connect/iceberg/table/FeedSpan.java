@@ -1,6 +1,5 @@
 package io.defradb.connect.iceberg.table;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.defradb.connect.consumer.SnapshotCoverage;
 import io.defradb.connect.iceberg.event.Change;
 import java.util.HashMap;
@@ -23,7 +22,7 @@ record FeedSpan(
     long seq,
     long skippedSeq,
     Map<Integer, Long> firstOffsets,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Skip skip) {
+    @Nullable Skip skip) {
 
   /**
    * Tells a snapshot that an idle node has repeated from the snapshot whose events are missing.

@@ -1,6 +1,7 @@
 package io.defradb.connect.iceberg.table;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.defradb.connect.consumer.SnapshotCoverage;
@@ -15,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.iceberg.Snapshot;
+import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +66,10 @@ record Position(
           null, null, Map.of(), Map.of(), Map.of(), "", 0, 0, Set.of(), Map.of(), List.of(),
           List.of(), 0, List.of(), null, 0);
   static final String PROPERTY = "defradb.position";
+
+  /** Has the skips of the spans, because release 0.3.0 rejects further fields in a position. */
+  private static final String SKIPS = "defradb.skips";
+
   private static final int SPANS_MAX = 64;
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -93,21 +99,34 @@ record Position(
   static @Nullable Position of(Table table, Snapshot snapshot) {
     String text = snapshot.summary().get(PROPERTY);
     try {
-      return text == null ? null : parse(text);
+      return text == null ? null : parse(text, snapshot.summary().getOrDefault(SKIPS, "{}"));
     } catch (JsonProcessingException e) {
       throw new UnusableTableException(table.name(), "has a position that cannot be read: " + text);
     }
   }
 
-  static Position parse(String text) throws JsonProcessingException {
+  private static Position parse(String text, String skips) throws JsonProcessingException {
     ObjectNode stored = JSON.readValue(text, ObjectNode.class);
+    JsonNode skipsByFeed = JSON.readTree(skips);
+    stored
+        .path("spans")
+        .forEachEntry((feed, span) -> ((ObjectNode) span).set("skip", skipsByFeed.get(feed)));
     ObjectNode fields = JSON.valueToTree(START);
     fields.put("feedSince", stored.path("feedMillis").asLong());
     return JSON.treeToValue(fields.<ObjectNode>setAll(stored), Position.class);
   }
 
-  String toJson() {
-    return JSON.valueToTree(this).toString();
+  /** Adds this position to the summary of a commit. */
+  void addTo(SnapshotUpdate<?> update) {
+    JsonNode stored = JSON.valueToTree(this);
+    ObjectNode skips = JSON.createObjectNode();
+    stored
+        .path("spans")
+        .forEachEntry((feed, span) -> skips.set(feed, ((ObjectNode) span).remove("skip")));
+    update.set(PROPERTY, stored.toString());
+    if (!skips.removeNulls().isEmpty()) {
+      update.set(SKIPS, skips.toString());
+    }
   }
 
   long next(int partition) {

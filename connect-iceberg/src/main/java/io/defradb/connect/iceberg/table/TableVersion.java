@@ -188,7 +188,7 @@ final class TableVersion {
    */
   void commit(SnapshotUpdate<?> update, Position next) {
     boolean hasForeignChanges = hasForeignChanges();
-    update.set(Position.PROPERTY, next.toJson());
+    next.addTo(update);
     update.commit();
     if (hasForeignChanges) {
       LOG.warn(
