@@ -16,20 +16,24 @@ import java.util.List;
 final class DeletedWrites {
   private DeletedWrites() {}
 
-  /** Examines a document that a merge has deleted. {@code heads} are its heads afterwards. */
+  /**
+   * Examines a document that a merge has deleted.
+   *
+   * @param heads its heads afterwards
+   * @param isReturning whether its evicted history returns, so that other branches may still follow
+   */
   static void record(
       CommitReader commits,
       NoticeStore store,
       CollectionVersion collection,
       DocId docId,
-      List<Cid> heads) {
+      List<Cid> heads,
+      boolean isReturning) {
     var own = new OwnCommits(commits);
     List<DocId> document = List.of(docId);
     if (heads.size() == 1) {
       // A peer cannot tell a relayed write without a signature from an equal write of another node.
-      // A returning history has no own commits, and its other branches may still follow.
-      if (store.isShown(Notice.DELETED_DOCUMENT, collection.name(), docId)
-          && own.hasAny(heads, 0, any -> true)) {
+      if (!isReturning) {
         store.resolve(Notice.DELETED_DOCUMENT, collection.name(), document);
       }
       return;

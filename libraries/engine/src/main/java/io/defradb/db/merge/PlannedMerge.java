@@ -163,7 +163,8 @@ final class PlannedMerge {
                   new NoticeStore(local, target.blocks()::log),
                   commit.collection(),
                   docId,
-                  document.state().heads().cids());
+                  document.state().heads().cids(),
+                  source.pruned().isReturning());
           case UPDATE -> {}
         }
       }
