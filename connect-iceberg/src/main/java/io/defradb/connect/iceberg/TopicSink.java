@@ -132,14 +132,14 @@ final class TopicSink {
         table.check(change);
         batch.add(change);
         if (losses.followsLoss()) {
-          batch.noteSkipped(change);
+          batch.noteSkipped(change, record.timestamp());
         }
       }
       metrics.countRecord();
     } catch (RejectedRecordException e) {
       deadLetters.report(record, e);
       if (change != null) {
-        batch.noteSkipped(change);
+        batch.noteSkipped(change, record.timestamp());
       }
     }
     batch.advance(record.originalKafkaPartition(), record.originalKafkaOffset() + 1);

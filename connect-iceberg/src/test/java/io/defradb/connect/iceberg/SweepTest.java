@@ -204,9 +204,11 @@ class SweepTest extends LakeFixture {
     topic.endSnapshot(COMPLETE);
   }
 
-  @Test
-  void givenADeadLetterOfTheSnapshot_whenItEndsUnderOtherSettings_thenAllRowsStay()
-      throws Exception {
+  @ParameterizedTest
+  @ValueSource(longs = {0, 50})
+  void givenADeadLetterOfTheSnapshot_whenItEndsUnderOtherSettings_thenAllRowsStay(
+      long appendDelayMillis) throws Exception {
+    topic.appendDelayMillis = appendDelayMillis;
     endASnapshotWithADeadLetter();
 
     assertThat(write(0, 1)).isFalse();

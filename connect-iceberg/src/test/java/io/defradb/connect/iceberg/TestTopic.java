@@ -38,6 +38,9 @@ final class TestTopic {
   long seq;
   long millis;
 
+  /** How much later than its event a broker that uses its own clock stamps a record. */
+  long appendDelayMillis;
+
   /** The offsets before which retention has deleted the records of partitions. */
   Map<Integer, Long> beginnings = Map.of();
 
@@ -137,8 +140,8 @@ final class TestTopic {
             schema,
             value,
             records.size(),
-            millis,
-            TimestampType.CREATE_TIME);
+            millis + appendDelayMillis,
+            appendDelayMillis == 0 ? TimestampType.CREATE_TIME : TimestampType.LOG_APPEND_TIME);
     records.add(record);
     return record;
   }

@@ -201,7 +201,7 @@ final class TableWriter implements AutoCloseable {
         change instanceof Change.SnapshotEnd
             || (change instanceof Change.Write write && write.hasFeed());
     if (change != null && hasVersion && afterLoss.remove(record.partition())) {
-      batch.noteSkipped(change);
+      batch.noteSkipped(change, record.timestamp());
     }
     batch.advance(record.partition(), record.offset() + 1);
   }

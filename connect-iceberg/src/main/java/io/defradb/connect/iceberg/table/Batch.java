@@ -154,8 +154,19 @@ public final class Batch {
    * Records that the table may lack this event or earlier ones, so their snapshot sweeps nothing.
    */
   public void noteSkipped(Change change) {
+    noteSkipped(change, null);
+  }
+
+  /**
+   * Records a skipped event like {@link #noteSkipped(Change)}.
+   *
+   * @param timestamp that of the event's record. It is compared with those of snapshot markers, and
+   *     the broker may have set it.
+   */
+  public void noteSkipped(Change change, @Nullable Long timestamp) {
     if (change instanceof Change.Write write && write.hasFeed()) {
-      spans.merge(write.feed(), FeedSpan.ofSkipped(write), FeedSpan::plus);
+      long millis = Math.max(write.millis(), timestamp == null ? 0 : timestamp);
+      spans.merge(write.feed(), FeedSpan.ofSkipped(write, millis), FeedSpan::plus);
     } else if (change instanceof Change.SnapshotEnd end) {
       spans.merge(end.coverage().feed(), FeedSpan.ofSkipped(end.coverage()), FeedSpan::plus);
     }

@@ -27,7 +27,7 @@ record FeedSpan(
   /**
    * Tells a snapshot that an idle node has repeated from the snapshot whose events are missing.
    *
-   * @param millis the table may lack events that were made up to this time
+   * @param millis the table may lack events whose records have a timestamp up to this time
    * @param beginMillis the time of each shard's last begin marker
    */
   record Skip(long millis, Map<Integer, Long> beginMillis) {
@@ -76,7 +76,7 @@ record FeedSpan(
    * Returns the span of an event that the table may lack, with earlier events. A snapshot at the
    * position of a streamed create or update follows that event, so it is not affected.
    */
-  static FeedSpan ofSkipped(Change.Write write) {
+  static FeedSpan ofSkipped(Change.Write write, long recordMillis) {
     boolean isStreamed = !write.isRead() && write.document() != null;
     return new FeedSpan(
         write.millis(),
@@ -84,7 +84,7 @@ record FeedSpan(
         write.seq(),
         write.seq() - (isStreamed ? 1 : 0),
         Map.of(write.partition(), write.offset()),
-        new Skip(write.millis(), Map.of()));
+        new Skip(recordMillis, Map.of()));
   }
 
   /** Returns the span of an end marker whose snapshot the table may lack in part. */
