@@ -115,6 +115,23 @@ class EventOrderTest extends LakeFixture {
   }
 
   @Test
+  void givenAHubThatReturnsInANewPartition_whenOneCommitHasTheBacklog_thenItsStateStays()
+      throws Exception {
+    topic.fixedPartition = 1;
+    topic.put("a", "oldest", 1).headers().addString("defradb.group", "");
+    lake.write(topic);
+    topic.feed = "second";
+    topic.put("a", "older", 1).headers().addString("defradb.group", "");
+    topic.fixedPartition = 0;
+    topic.feed = "first";
+    topic.put("a", "new", 1).headers().addString("defradb.group", "");
+
+    lake.write(topic);
+
+    assertThat(lake.users()).containsExactly("a new 1");
+  }
+
+  @Test
   void givenANodeThatCountsAgain_whenASnapshotFollows_thenTheSnapshotWins() throws Exception {
     topic.seq = 100;
     topic.put("a", "lost", 1);

@@ -58,7 +58,9 @@ final class EventOrder {
           other == null
               ? stored.getOrDefault(write.docId(), List.of())
               : List.of(new State(other.feed(), other.seq()));
-      if (!before.isSwept(write) && states.stream().noneMatch(state -> isOlder(write, state))) {
+      if (!before.isSwept(write)
+          && (other == null || !precedes(write, other))
+          && states.stream().noneMatch(state -> isOlder(write, state))) {
         latest.put(write.docId(), write);
         isCountedAgain |=
             states.stream().anyMatch(it -> it.feed.equals(write.feed()) && it.seq > write.seq());
@@ -72,6 +74,13 @@ final class EventOrder {
           version.table().name());
     }
     return latest;
+  }
+
+  /** Orders two changes of a batch. Unlike a row, a change has its time and its partition. */
+  private static boolean precedes(Change.Write write, Change.Write other) {
+    return write.hasFeed()
+        && write.partition() != other.partition()
+        && write.millis() < other.millis();
   }
 
   private boolean isOlder(Change.Write write, State state) {
