@@ -181,9 +181,11 @@ public final class Lake implements Feature {
         && source.settings.get("snapshot.mode").equals("when_needed")) {
       world.trace.remark("the source meets the copied files of %s", copy);
       incidents.copiedFeeds.add(copy.node.feed().id());
-
-      machine.spend(BACKOFF);
-      runSource(() -> source.turn(POLLS_MAX));
+      // The first turn may only find that the former connection is broken.
+      for (int turns = 0; turns < 2; turns++) {
+        machine.spend(BACKOFF);
+        runSource(() -> source.turn(POLLS_MAX));
+      }
       source.flushOffsets();
     } else {
       world.trace.remark("the operator renews the feed of %s", copy);
