@@ -366,6 +366,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenAnOldDeviceWithANewFlow_whenTheHubDeletesBetweenTwoPushes_thenNoLossIsReported() {
+    Simulation.Result result =
+        Simulation.run(
+            721813,
+            Catalog.parse(
+                "source,writes,counters,moves,stray_writes,deletes,several_hubs,joins,narrower_flows,evictions,aged_devices,fetches,kills,partitions,slow_links,full_disks,power_cuts,revocations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenANewHubWithoutTheFilteredType_whenASnapshotContinuesThere_thenTheTaskSurvives() {
     Simulation.Result result =
         Simulation.run(

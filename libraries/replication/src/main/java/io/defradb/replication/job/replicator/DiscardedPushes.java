@@ -1,6 +1,7 @@
 package io.defradb.replication.job.replicator;
 
 import io.defradb.acp.Principal;
+import io.defradb.cache.LruMap;
 import io.defradb.db.CommitReader;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
@@ -15,17 +16,54 @@ import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.Problem;
 import io.defradb.schema.CollectionVersion;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /**
  * Records the writes as lost that a peer has acknowledged although it has deleted or erased their
  * documents. This node may never receive the deletion, for example if the collection only flows up.
- *
- * @param mayRepeatLost see {@link PushTarget#mayRepeatLost}
+ * Thread-safe.
  */
-record DiscardedPushes(Database database, PeerId peer, LongPredicate mayRepeatLost) {
+final class DiscardedPushes {
+  private static final int ACCEPTED_MAX = 4096;
+
+  private final Database database;
+  private final PeerId peer;
+  private final LongPredicate mayRepeatLost;
+
+  /** The log position of the accepted head of each new document that may be pushed twice. */
+  private final Map<String, Long> accepted =
+      Collections.synchronizedMap(new LruMap<>(ACCEPTED_MAX));
+
+  /** Creates the record. For {@code mayRepeatLost}, see {@link PushTarget#mayRepeatLost}. */
+  DiscardedPushes(Database database, PeerId peer, LongPredicate mayRepeatLost) {
+    this.database = database;
+    this.peer = peer;
+    this.mayRepeatLost = mayRepeatLost;
+  }
+
+  /**
+   * Remembers the recent writes that the peer has accepted while existing documents are pushed.
+   * Both the log and that scan push a new document, and the peer may delete it in between.
+   *
+   * @param cursor the log position that the peer had acknowledged before these pushes
+   */
+  void noteAccepted(List<PushItem> items, BatchDelivery.Result result, long cursor) {
+    try (Transaction transaction = database.begin(true)) {
+      for (PushItem item : items) {
+        if (!result.failed().contains(item.name()) && !result.problems().containsKey(item.name())) {
+          item.logs().stream()
+              .flatMap(log -> transaction.commits().entry(log.cid()).stream())
+              .filter(head -> head.seq() > cursor && OwnCommits.isOwn(head))
+              .forEach(head -> accepted.merge(item.name(), head.seq(), Math::max));
+        }
+      }
+    }
+  }
+
   /** Call it before the acknowledgement of the pushes is stored. */
   void record(BatchDelivery.Result result) {
     List<Problem> discarded = new ArrayList<>();
@@ -66,7 +104,8 @@ record DiscardedPushes(Database database, PeerId peer, LongPredicate mayRepeatLo
         commits
             .compositeHeads(docId)
             .flatMap(new OwnCommits(commits)::creation)
-            .filter(creation -> OwnCommits.isOwn(creation) && creation.seq() > position);
+            .filter(creation -> OwnCommits.isOwn(creation) && creation.seq() > position)
+            .filter(creation -> creation.seq() > accepted.getOrDefault(docId.text(), 0L));
     // The peer names the pushed commit if this node has delivered it before the deletion.
     if (ReplicatorProblems.hasCommit(problem, transaction)
         && newCreation.filter(it -> mayBeCreatedAgain(transaction, collection, it)).isEmpty()) {

@@ -87,6 +87,10 @@ final class ReplicatorProgress implements RetryQueue {
   public void reported(List<PushItem> items, BatchDelivery.Result result) {
     removeAccepted(items, result);
     discarded.record(result);
+    store
+        .find(peer)
+        .filter(state -> !state.backfill().isEmpty())
+        .ifPresent(state -> discarded.noteAccepted(items, result, state.cursor()));
     if (!result.rejected().isEmpty()) {
       addRejected(result.rejected());
     }
