@@ -377,6 +377,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenALostStateWhoseMarkerWasRemoved_whenAnotherDeviceReturnsIt_thenTheReportEnds() {
+    Simulation.Result result =
+        Simulation.run(
+            731088,
+            Catalog.parse(
+                "writes,keys,counters,filters,narrower_flows,evictions,cuts,fetches,one_accident,partitions,restores"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenANewHubWithoutTheFilteredType_whenASnapshotContinuesThere_thenTheTaskSurvives() {
     Simulation.Result result =
         Simulation.run(

@@ -61,6 +61,11 @@ public final class EvictionAudit {
   /** The witnesses of the failed keepers, as far as no marker names them. */
   private final List<Claim> witnesses;
 
+  /** The claims of the {@link ReleasedLosses}. */
+  private final List<Claim> released;
+
+  private final boolean areMarkersDue;
+
   private boolean isWitnessLost;
   private boolean isWitnessOpen;
   private final List<DocId> samples = new ArrayList<>();
@@ -100,6 +105,8 @@ public final class EvictionAudit {
     this.movedAt = records.get(Figure.MOVED_AT);
     this.expiredSeq = records.hubExpiry().untilSeq(now.getEpochSecond());
     this.followsExpired = MarkerExpiry.lastExpired(records);
+    this.released = new ReleasedLosses(transaction, collection).claims();
+    this.areMarkersDue = areMarkersDue(records);
     this.witnesses =
         records.witnessesOfFailed().stream()
             .filter(it -> it.seq() > expiredSeq)
@@ -119,12 +126,16 @@ public final class EvictionAudit {
     try (Transaction transaction = database.begin(true)) {
       for (CollectionVersion collection : transaction.catalog().active()) {
         var records = new RetentionRecords(transaction, collection);
-        if (records.voidCount() > 0 || records.get(Figure.MISSING_DOCUMENTS) > 0) {
+        if (areMarkersDue(records) || !records.released().isEmpty()) {
           audits.add(new EvictionAudit(database, transaction, collection, records, now));
         }
       }
     }
     return audits;
+  }
+
+  private static boolean areMarkersDue(RetentionRecords records) {
+    return records.voidCount() > 0 || records.get(Figure.MISSING_DOCUMENTS) > 0;
   }
 
   /** Returns the entries of the account that audits of a collection have recorded, as sentences. */
@@ -197,7 +208,15 @@ public final class EvictionAudit {
 
   /** Returns the next states to confirm, possibly none. Kafka's documents need no keeper. */
   public List<Claim> next() {
-    List<Claim> claims = new ArrayList<>(FIRST.equals(next) ? witnesses : List.of());
+    List<Claim> claims = new ArrayList<>();
+    if (FIRST.equals(next)) {
+      claims.addAll(witnesses);
+      claims.addAll(released);
+    }
+    if (!areMarkersDue) {
+      next = null;
+      return claims;
+    }
     try (Transaction transaction = database.begin(true);
         Cursor stored =
             transaction.markers().evictions(collectionId(), Objects.requireNonNull(next), null)) {
@@ -257,7 +276,8 @@ public final class EvictionAudit {
       missing += isFinal ? 0 : 1;
     }
     for (Claim claim : claims) {
-      if (claim.docId().equals(oldest)) { // Its marker may have expired meanwhile.
+      if (claim.docId().equals(oldest) && !released.contains(claim)) {
+        // Its marker may have expired meanwhile.
         Custody unmarked = isFinal && lacking.contains(claim) ? Custody.LOST : Custody.KEPT;
         isOldestLost = result.getOrDefault(oldest, unmarked) == Custody.LOST;
       }
@@ -295,6 +315,9 @@ public final class EvictionAudit {
         }
       }
     }
+    new ReleasedLosses(transaction, collection)
+        .resolve(
+            released.stream().filter(it -> claims.contains(it) && !lacking.contains(it)).toList());
     var account = new NoticeStore(transaction);
     account.subtract(Notice.KEEPER_LOST, collection.name(), found);
     account.add(Notice.KEEPER_LOST, collection.name(), lost);
@@ -337,7 +360,8 @@ public final class EvictionAudit {
               .replace(Notice.KEEPER_UNREACHABLE, collection.name(), unconfirmed, samples);
           judgeExpired(transaction, records);
         });
-    return missing > 0;
+    return missing > 0
+        || database.read(it -> !new RetentionRecords(it, collection).released().isEmpty());
   }
 
   /**

@@ -213,6 +213,7 @@ public final class Retention {
                     && marker.isUnobtainable()
                     && marker.state() != Eviction.State.CLEARING) {
                   markers.delete(MarkerIndex.EVICTION);
+                  new ReleasedLosses(removal.transaction(), collection).add(docId, marker);
                   removal.noteDigestChange();
                   released.add(docId);
                 }

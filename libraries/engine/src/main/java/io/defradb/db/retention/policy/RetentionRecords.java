@@ -45,6 +45,9 @@ public final class RetentionRecords {
   private static final LocalTable<Integer, List<Witness>> WITNESSES =
       state('s', new Codec<>(Witness::write, Witness::read).list());
 
+  private static final LocalTable<Integer, List<Witness>> RELEASED =
+      state('z', new Codec<>(Witness::write, Witness::read).list());
+
   /** Why and how often the confirmations have become void. Release 0.2.0 stores only the cause. */
   private static final LocalTable<Integer, Map.Entry<String, Long>> VOID =
       state(
@@ -293,6 +296,20 @@ public final class RetentionRecords {
 
   private List<Witness> witnesses() {
     return WITNESSES.get(local, shortId).orElse(List.of());
+  }
+
+  /** Returns the lost states whose markers were released, and which may still reach a keeper. */
+  public List<Witness> released() {
+    return RELEASED.get(local, shortId).orElse(List.of());
+  }
+
+  /** Replaces {@link #released}. */
+  public void setReleased(List<Witness> states) {
+    if (states.isEmpty()) {
+      RELEASED.delete(local, shortId);
+    } else {
+      RELEASED.put(local, shortId, states);
+    }
   }
 
   /** Records an eviction by a policy. */

@@ -11,7 +11,7 @@ import java.util.List;
  * their newest data, and pass data on in order. If this document outlasts the keeper's failure, the
  * earlier documents do too, which cannot be asked once their markers have expired.
  *
- * @param keeper its peer ID
+ * @param keeper its peer ID; empty for a state of {@link RetentionRecords#released}
  * @param seq the document's last log entry
  */
 public record Witness(String keeper, DocId docId, List<Cid> heads, long seq) {
