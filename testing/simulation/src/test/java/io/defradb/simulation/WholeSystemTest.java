@@ -388,6 +388,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenACommitOfAnUnknownVersion_whenItsDocumentIsErased_thenNoOrderNamesIt() {
+    Simulation.Result result =
+        Simulation.run(
+            750268,
+            Catalog.parse(
+                "writes,keys,several_hubs,new_fields,evictions,cuts,erasures,one_accident,partitions,reinstallations,new_labels"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenANewHubWithoutTheFilteredType_whenASnapshotContinuesThere_thenTheTaskSurvives() {
     Simulation.Result result =
         Simulation.run(

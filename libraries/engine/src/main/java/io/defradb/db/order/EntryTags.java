@@ -63,7 +63,7 @@ final class EntryTags {
         tags.accept(Tags.of(docId.text()));
       }
       ofSender(entry, written, tags);
-    } else if (written == null || written.collectionId().equals(collection.collectionId())) {
+    } else if (mayBelongTo(collection, written, docId)) {
       if (!order.listsDocuments()) {
         ofValues(collection, order.field(), entry, tags);
       } else if (docId != null && entry.kind() != LogEntry.Kind.ERASURE) {
@@ -74,6 +74,19 @@ final class EntryTags {
         }
       }
     }
+  }
+
+  /**
+   * Asks the document if this node lacks the version of its commit, because an erasure reaches only
+   * the orders of the document's collection.
+   */
+  private boolean mayBelongTo(
+      CollectionVersion collection, @Nullable CollectionVersion written, @Nullable DocId docId) {
+    return Optional.ofNullable(written)
+        .map(CollectionVersion::collectionId)
+        .or(() -> Optional.ofNullable(docId).flatMap(transaction.commits()::collectionOf))
+        .map(collection.collectionId()::equals)
+        .orElse(true);
   }
 
   private void ofSender(LogEntry entry, @Nullable CollectionVersion collection, IntConsumer tags) {
