@@ -20,8 +20,8 @@ import java.util.List;
 record ReleasedLosses(Transaction transaction, CollectionVersion collection) {
   /** Remembers the state of a marker that is deleted, if it is reported as lost. */
   void add(DocId docId, Eviction marker) {
-    List<Witness> states = new ArrayList<>(reported());
     if (marker.isLost() && isReported(docId)) {
+      List<Witness> states = new ArrayList<>(reported());
       // After a second loss, neither state alone can end the report.
       if (!states.removeIf(it -> it.docId().equals(docId))) {
         states.add(new Witness("", docId, marker.heads(), marker.seq()));
@@ -54,7 +54,10 @@ record ReleasedLosses(Transaction transaction, CollectionVersion collection) {
   }
 
   private List<Witness> reported() {
-    return records().released().stream().filter(it -> isReported(it.docId())).toList();
+    List<DocId> named = new NoticeStore(transaction).named(Notice.KEEPER_LOST, collection.name());
+    return named.isEmpty() || !isReported(named.get(0)) // The entry may be acknowledged.
+        ? List.of()
+        : records().released().stream().filter(it -> named.contains(it.docId())).toList();
   }
 
   private boolean isReported(DocId docId) {
