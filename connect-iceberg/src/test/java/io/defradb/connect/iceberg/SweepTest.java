@@ -280,6 +280,16 @@ class SweepTest extends LakeFixture {
   }
 
   @Test
+  void givenAFeedThatBeginsAfterTheSnapshot_whenOneBacklogHasBoth_thenTheWriterAsks() {
+    readRest();
+    topic.endSnapshot("shard=0/1 continues=original complete=true sole=true");
+    topic.feed = "third";
+    read("e", "Eve", 4);
+
+    assertThatThrownBy(() -> write(0, 1)).hasMessageContainingAll("feed first", "add restored");
+  }
+
+  @Test
   void givenMostRowsAreMissing_thenTheWriterStopsUntilTheSweepIsConfirmed() throws Exception {
     topic.endSnapshot(COMPLETE);
 

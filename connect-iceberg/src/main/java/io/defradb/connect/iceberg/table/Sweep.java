@@ -145,10 +145,15 @@ final class Sweep {
     return span == null || span.lastMillis() <= snapshot.millis();
   }
 
-  /** Returns whether the snapshot is of the only current feed. */
+  /**
+   * Returns whether the snapshot's feed was the only current feed. A feed that began later does not
+   * count, so that the result is the same with and without a backlog.
+   */
   private static boolean isSoleFeed(Position position, SnapshotCoverage snapshot) {
     return snapshot.sole()
-        && position.spans().keySet().stream()
+        && position.spans().entrySet().stream()
+            .filter(span -> span.getValue().firstMillis() <= snapshot.millis())
+            .map(Map.Entry::getKey)
             .allMatch(feed -> feed.equals(snapshot.feed()) || hasEnded(position, feed, snapshot));
   }
 
