@@ -120,6 +120,12 @@ public final class NoticeStore {
     return read(reason, collection).docIds();
   }
 
+  /** Returns the documents that an entry names; none if it is acknowledged. */
+  public List<DocId> shown(Notice reason, String collection) {
+    StoredNotice entry = read(reason, collection);
+    return entry.isAcknowledged() ? List.of() : entry.docIds();
+  }
+
   /** Returns the entries that are not acknowledged. */
   public List<AccountEntry> entries() {
     List<AccountEntry> entries = new ArrayList<>();

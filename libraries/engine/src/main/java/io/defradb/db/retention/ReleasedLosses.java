@@ -20,7 +20,7 @@ import java.util.List;
 record ReleasedLosses(Transaction transaction, CollectionVersion collection) {
   /** Remembers the state of a marker that is deleted, if it is reported as lost. */
   void add(DocId docId, Eviction marker) {
-    if (marker.isLost() && isReported(docId)) {
+    if (marker.isLost() && shown().contains(docId)) {
       List<Witness> states = new ArrayList<>(reported());
       // After a second loss, neither state alone can end the report.
       if (!states.removeIf(it -> it.docId().equals(docId))) {
@@ -54,14 +54,12 @@ record ReleasedLosses(Transaction transaction, CollectionVersion collection) {
   }
 
   private List<Witness> reported() {
-    List<DocId> named = new NoticeStore(transaction).named(Notice.KEEPER_LOST, collection.name());
-    return named.isEmpty() || !isReported(named.get(0)) // The entry may be acknowledged.
-        ? List.of()
-        : records().released().stream().filter(it -> named.contains(it.docId())).toList();
+    List<DocId> shown = shown();
+    return records().released().stream().filter(it -> shown.contains(it.docId())).toList();
   }
 
-  private boolean isReported(DocId docId) {
-    return new NoticeStore(transaction).isShown(Notice.KEEPER_LOST, collection.name(), docId);
+  private List<DocId> shown() {
+    return new NoticeStore(transaction).shown(Notice.KEEPER_LOST, collection.name());
   }
 
   private RetentionRecords records() {
