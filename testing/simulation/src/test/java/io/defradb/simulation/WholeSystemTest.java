@@ -265,6 +265,18 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
+  void givenAnErasureDuringAnOutage_whenAHubIsRestored_thenExpiredMarkersAreNotInDoubt() {
+    Simulation.Result result =
+        Simulation.run(
+            731426,
+            Catalog.parse(
+                "writes,used_documents,counters,filters,moves,stray_writes,protected_fields,several_hubs,joins,narrower_flows,evictions,aged_devices,cuts,fetches,erasures,kills,partitions,power_cuts,restores"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAWaitingChunk_whenTheHubIsRestored_thenItDoesNotFollowTheNewSnapshot() {
     Simulation.Result result =
         Simulation.run(

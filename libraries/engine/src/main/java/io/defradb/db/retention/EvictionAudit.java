@@ -277,8 +277,15 @@ public final class EvictionAudit {
     }
     for (Claim claim : claims) {
       if (claim.docId().equals(oldest) && !released.contains(claim)) {
-        // Its marker may have expired meanwhile.
-        Custody unmarked = isFinal && lacking.contains(claim) ? Custody.LOST : Custody.KEPT;
+        // Its marker may have expired meanwhile, or an erasure may have removed it.
+        boolean isLost =
+            isFinal
+                && lacking.contains(claim)
+                && !database.read(
+                    it ->
+                        ForgottenCommits.of(it.markers().of(collectionId(), claim.docId()))
+                            .isErased());
+        Custody unmarked = isLost ? Custody.LOST : Custody.KEPT;
         isOldestLost = result.getOrDefault(oldest, unmarked) == Custody.LOST;
       }
     }

@@ -151,9 +151,24 @@ final class PushingServices implements AutoCloseable {
             context.scheduler(),
             context.clock());
     retention = context.served().retention();
+    erasure =
+        new ErasureExchange(
+            host,
+            context.key(),
+            database,
+            context.served().erasures(),
+            transport.views,
+            replicators,
+            context.scheduler(),
+            receiving.warnings);
     audit =
         new KeeperAudit(
-            host, database, transport.reconcilers, context.scheduler(), context.clock());
+            host,
+            database,
+            transport.reconcilers,
+            erasure::awaitOrders,
+            context.scheduler(),
+            context.clock());
     host.listen(audit);
     retention.connect(
         new NetworkRetention(
@@ -165,16 +180,6 @@ final class PushingServices implements AutoCloseable {
             () -> transport.views.rules().members(),
             recovery::isRecovering,
             truncated::hold));
-    erasure =
-        new ErasureExchange(
-            host,
-            context.key(),
-            database,
-            context.served().erasures(),
-            transport.views,
-            replicators,
-            context.scheduler(),
-            receiving.warnings);
     erasure.start();
     var keeper =
         new KeeperServer(

@@ -38,6 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -67,14 +68,19 @@ public final class KeeperAudit implements ConnectionListener {
   /** Whether this node has no keeper, so that connections are no reason to run. */
   private volatile boolean isIdle;
 
+  /** Completes when this node has read a keeper's erasure orders. */
+  private final Function<PeerId, CompletionStage<?>> orders;
+
   private volatile Consumer<PeerId> onRemoval = peer -> {};
 
   public KeeperAudit(
       Host host,
       Database database,
       Reconcilers reconcilers,
+      Function<PeerId, CompletionStage<?>> orders,
       Scheduler scheduler,
       InstantSource clock) {
+    this.orders = orders;
     this.reconcilers = reconcilers;
     this.clock = clock;
     this.host = host;
@@ -325,7 +331,10 @@ public final class KeeperAudit implements ConnectionListener {
         workers);
   }
 
-  /** Returns the claims that a keeper does not confirm. */
+  /**
+   * Returns the claims that a keeper does not confirm. The keeper may have erased their documents
+   * while this node was offline, so its orders are read before the claims count as lost.
+   */
   private CompletionStage<List<Claim>> ask(
       PeerAddresses keeper, EvictionAudit audit, List<Claim> claims, Set<PeerId> silent) {
     if (claims.isEmpty() || silent.contains(keeper.id())) {
@@ -333,17 +342,23 @@ public final class KeeperAudit implements ConnectionListener {
     }
     return confirmations
         .ask(keeper, new ConfirmationRequest(audit.collectionId(), "", false, claims), false)
-        .thenApply(
+        .thenCompose(
             response -> {
               if (response.verdicts().isEmpty()) {
                 silent.add(keeper.id());
-                return claims;
+                return CompletableFuture.completedFuture(claims);
               }
-              return IntStream.range(0, claims.size())
-                  .filter(
-                      i -> response.verdicts().get(i).progress() == Confirmation.Progress.MISSING)
-                  .mapToObj(claims::get)
-                  .toList();
+              List<Claim> lacking =
+                  IntStream.range(0, claims.size())
+                      .filter(
+                          i ->
+                              response.verdicts().get(i).progress()
+                                  == Confirmation.Progress.MISSING)
+                      .mapToObj(claims::get)
+                      .toList();
+              return lacking.isEmpty()
+                  ? CompletableFuture.completedFuture(lacking)
+                  : orders.apply(keeper.id()).thenApply(read -> lacking);
             });
   }
 }
