@@ -277,6 +277,18 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
+  void givenAnAgedDevice_whenAHubIsReplaced_thenItsEvictedDocumentsAreNotMissing() {
+    Simulation.Result result =
+        Simulation.run(
+            821293,
+            Catalog.parse(
+                "source,writes,keys,counters,filters,moves,deletes,several_hubs,new_fields,narrower_flows,evictions,aged_devices,cuts,one_accident,partitions,slow_links,dead_hubs,new_labels"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAWaitingChunk_whenTheHubIsRestored_thenItDoesNotFollowTheNewSnapshot() {
     Simulation.Result result =
         Simulation.run(

@@ -260,8 +260,8 @@ final class CollectionCheck {
       return CompletableFuture.completedFuture(!isCutShort);
     }
     int end = Math.min(docIds.size(), context.client().documentsMax(peer));
-    return judge(docIds.subList(0, end))
-        .thenCompose(this::repair)
+    return judge(docIds.subList(0, end), keepers)
+        .thenCompose(verdicts -> repair(verdicts, keepers))
         .thenApply(
             left -> {
               named += end;
@@ -273,7 +273,7 @@ final class CollectionCheck {
   }
 
   /** Returns the verdicts on the documents that are not equal. */
-  private CompletionStage<List<Verdict>> judge(List<DocId> docIds) {
+  private CompletionStage<List<Verdict>> judge(List<DocId> docIds, OtherKeepers keepers) {
     return access
         .readAs(identity, view -> own(view).read(docIds))
         .thenApply(all -> all.stream().filter(this::mayName).toList())
@@ -282,7 +282,23 @@ final class CollectionCheck {
                 inquire(own.stream().map(Own::named).toList())
                     .thenCompose(
                         response ->
-                            context.sets().query(snapshot -> judge(snapshot, own, response))));
+                            context.sets().query(snapshot -> judge(snapshot, own, response))))
+        .thenCompose(verdicts -> checkAges(verdicts, keepers));
+  }
+
+  private CompletionStage<List<Verdict>> checkAges(List<Verdict> verdicts, OtherKeepers keepers) {
+    return verdicts.stream().noneMatch(Verdict::isAbsentHere)
+        ? CompletableFuture.completedFuture(verdicts)
+        : context
+            .sets()
+            .query(this::unmarkedSeconds)
+            .thenCompose(seconds -> keepers.checkAges(verdicts, seconds));
+  }
+
+  private long unmarkedSeconds(Transaction snapshot) {
+    return Copy.unmarkedUntil(snapshot, collection)
+        .map(until -> Copy.ageSeconds(until, context.clock().instant()))
+        .orElse(0L);
   }
 
   /**
@@ -302,10 +318,7 @@ final class CollectionCheck {
   }
 
   private List<Verdict> judge(Transaction snapshot, List<Own> own, Inquiry.Response response) {
-    long unmarkedSeconds =
-        Copy.unmarkedUntil(snapshot, collection)
-            .map(until -> Copy.ageSeconds(until, context.clock().instant()))
-            .orElse(0L);
+    long unmarkedSeconds = unmarkedSeconds(snapshot);
     List<Verdict> verdicts = new ArrayList<>();
     for (int i = 0; i < own.size(); i++) {
       DocId docId = own.get(i).named().docId();
@@ -353,14 +366,14 @@ final class CollectionCheck {
   }
 
   /** Transfers what is missing if the mode says so, and returns the verdicts that remain. */
-  private CompletionStage<List<Verdict>> repair(List<Verdict> verdicts) {
+  private CompletionStage<List<Verdict>> repair(List<Verdict> verdicts, OtherKeepers keepers) {
     var repair = new Repair(context, peer, collection, mode, verdicts);
     if (repair.isEmpty()) {
       return CompletableFuture.completedFuture(verdicts);
     }
     return repair
         .run()
-        .thenCompose(any -> judge(verdicts.stream().map(Verdict::docId).toList()))
+        .thenCompose(any -> judge(verdicts.stream().map(Verdict::docId).toList(), keepers))
         .thenApplyAsync(
             left -> {
               long repaired = repair.finish(left);

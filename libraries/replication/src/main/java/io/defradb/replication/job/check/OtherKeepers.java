@@ -1,6 +1,5 @@
 package io.defradb.replication.job.check;
 
-import io.defradb.document.DocId;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import io.defradb.replication.CheckReport.Side;
@@ -8,23 +7,29 @@ import io.defradb.replication.gate.check.Copy;
 import io.defradb.replication.gate.check.Inquiry;
 import io.defradb.replication.gate.digest.ChainHeads;
 import io.defradb.schema.CollectionVersion;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 
 /**
- * Asks the other keepers about the evicted documents that a peer lacks. For one check, and one
- * thread at a time.
+ * Asks the other keepers about the documents that this node has evicted, or may have evicted. For
+ * one check, and one thread at a time.
  */
 final class OtherKeepers {
   private final CheckContext context;
   private final CollectionVersion collection;
   private final List<PeerAddresses> others;
   private final Set<PeerId> unavailable = new HashSet<>();
+
+  /** Corrects a verdict by a keeper's state of the document. */
+  private interface Revision {
+    Verdict apply(PeerId keeper, Verdict verdict, Inquiry.State kept);
+  }
 
   OtherKeepers(
       CheckContext context,
@@ -38,27 +43,59 @@ final class OtherKeepers {
 
   /** Returns the verdicts, in which only the documents that all keepers lack are still lost. */
   CompletionStage<List<Verdict>> confirm(List<Verdict> verdicts) {
-    CompletionStage<List<Verdict>> last = CompletableFuture.completedFuture(verdicts);
-    for (PeerAddresses keeper : others) {
-      last = last.thenCompose(open -> ask(keeper, open));
-    }
-    return last.thenApply(
-        all -> {
-          String doubt =
-              "the document was evicted, and the keepers " + unavailable + " could not be asked";
-          return unavailable.isEmpty()
-              ? all
-              : all.stream().map(it -> it.notLost(Side.THERE, doubt)).toList();
-        });
+    return revise(verdicts, Verdict::isLostThere, OtherKeepers::unlessKept)
+        .thenApply(
+            all -> {
+              String doubt =
+                  "the document was evicted, and the keepers "
+                      + unavailable
+                      + " could not be asked";
+              return unavailable.isEmpty()
+                  ? all
+                  : all.stream().map(it -> it.notLost(Side.THERE, doubt)).toList();
+            });
   }
 
-  private CompletionStage<List<Verdict>> ask(PeerAddresses keeper, List<Verdict> verdicts) {
-    List<ChainHeads> lost =
-        verdicts.stream().filter(Verdict::isLostThere).map(it -> it.own().named()).toList();
-    if (lost.isEmpty() || unavailable.contains(keeper.id())) {
+  /**
+   * Returns the verdicts, in which a document is not missing here if a keeper has had it for so
+   * long that its marker may have expired. The whole history of a peer that has replaced a hub, or
+   * has caught up after an outage, looks new.
+   *
+   * @param unmarkedSeconds how long ago this node has last removed documents without a marker
+   */
+  CompletionStage<List<Verdict>> checkAges(List<Verdict> verdicts, long unmarkedSeconds) {
+    return unmarkedSeconds == 0
+        ? CompletableFuture.completedFuture(verdicts)
+        : revise(
+            verdicts,
+            Verdict::isAbsentHere,
+            (keeper, verdict, kept) -> verdict.withAgeOf(kept, unmarkedSeconds));
+  }
+
+  private static Verdict unlessKept(PeerId keeper, Verdict lost, Inquiry.State kept) {
+    return kept.holding() == Copy.Holding.NOT_ALL
+        ? lost
+        : lost.notLost(
+            Side.THERE, "the document was evicted, and the keeper " + keeper + " has it");
+  }
+
+  /** Asks one keeper after the other about the verdicts that are still open. */
+  private CompletionStage<List<Verdict>> revise(
+      List<Verdict> verdicts, Predicate<Verdict> isOpen, Revision revision) {
+    CompletionStage<List<Verdict>> last = CompletableFuture.completedFuture(verdicts);
+    for (PeerAddresses keeper : others) {
+      last = last.thenCompose(all -> ask(keeper, all, isOpen, revision));
+    }
+    return last;
+  }
+
+  private CompletionStage<List<Verdict>> ask(
+      PeerAddresses keeper, List<Verdict> verdicts, Predicate<Verdict> isOpen, Revision revision) {
+    List<ChainHeads> open = verdicts.stream().filter(isOpen).map(it -> it.own().named()).toList();
+    if (open.isEmpty() || unavailable.contains(keeper.id())) {
       return CompletableFuture.completedFuture(verdicts);
     }
-    var inquiry = new Inquiry("", null, lost);
+    var inquiry = new Inquiry("", null, open);
     return context
         .host()
         .connect(keeper)
@@ -66,15 +103,11 @@ final class OtherKeepers {
             any -> context.client().inquire(keeper.id(), collection.collectionId(), inquiry))
         .thenApply(
             response -> {
-              Set<DocId> kept =
-                  IntStream.range(0, lost.size())
-                      .filter(i -> response.states().get(i).holding() != Copy.Holding.NOT_ALL)
-                      .mapToObj(i -> lost.get(i).docId())
-                      .collect(Collectors.toSet());
-              String detail = "the document was evicted, and the keeper " + keeper.id() + " has it";
-              return verdicts.stream()
-                  .map(it -> kept.contains(it.docId()) ? it.notLost(Side.THERE, detail) : it)
-                  .toList();
+              Iterator<Inquiry.State> states = response.states().iterator();
+              List<Verdict> revised = new ArrayList<>(verdicts);
+              revised.replaceAll(
+                  it -> isOpen.test(it) ? revision.apply(keeper.id(), it, states.next()) : it);
+              return List.copyOf(revised);
             })
         .exceptionally(
             failure -> {

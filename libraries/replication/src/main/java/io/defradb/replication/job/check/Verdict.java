@@ -15,6 +15,7 @@ import io.defradb.replication.gate.check.Transit;
 import io.defradb.replication.job.check.OwnDocuments.Duty;
 import io.defradb.replication.job.check.OwnDocuments.Own;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,11 @@ import org.jspecify.annotations.Nullable;
  */
 record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable Lack here) {
   private static final long OVERDUE_SECONDS = ChangeAge.OVERDUE.toSeconds();
+  private static final Lack UNMARKED =
+      new Lack(
+          Kind.UNVERIFIED,
+          "the document may have been evicted without a marker",
+          Cause.EXPIRED_MARKERS);
 
   /**
    * The way in which one node lacks the other's commits.
@@ -175,10 +181,7 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
     }
     boolean isAbsent = receiver.presence == Presence.ABSENT;
     if (isAbsent && receiver.unmarkedSeconds > 0 && sender.ageSeconds >= receiver.unmarkedSeconds) {
-      return new Lack(
-          Kind.UNVERIFIED,
-          "the document may have been evicted without a marker",
-          Cause.EXPIRED_MARKERS);
+      return UNMARKED;
     }
     if (sender.presence == Presence.EVICTED) {
       return new Lack(Kind.LOST, "the document was evicted, and no keeper has its last changes");
@@ -225,6 +228,22 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
         && (lack.kind == Kind.MISSING
             || lack.kind == Kind.DIFFERENT
             || (lack.cause == Cause.REMOVED_HISTORY && receiver == Presence.STORED));
+  }
+
+  /** Returns whether this node has no trace of a document that it should have. */
+  boolean isAbsentHere() {
+    return here != null && here.kind == Kind.MISSING && own.presence() == Presence.ABSENT;
+  }
+
+  /**
+   * Returns this verdict on an absent document as unverified, if another node has had the peer's
+   * state since before this node's markers have expired.
+   */
+  Verdict withAgeOf(Inquiry.State other, long unmarkedSeconds) {
+    boolean isOld =
+        other.ageSeconds() >= unmarkedSeconds
+            && Set.copyOf(other.heads()).equals(Set.copyOf(theirs.heads()));
+    return isOld ? new Verdict(own, theirs, there, UNMARKED) : this;
   }
 
   /** Returns whether the peer lacks what this node has evicted. */
