@@ -289,6 +289,18 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
+  void givenALostState_whenANeighbourReturnsIt_thenTheDeviceReportsThatItsHubLacksIt() {
+    Simulation.Result result =
+        Simulation.run(
+            840061,
+            Catalog.parse(
+                "writes,filters,moves,stray_writes,protected_fields,several_hubs,joins,narrower_flows,evictions,aged_devices,fetches,kills,partitions,dead_hubs"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAWaitingChunk_whenTheHubIsRestored_thenItDoesNotFollowTheNewSnapshot() {
     Simulation.Result result =
         Simulation.run(

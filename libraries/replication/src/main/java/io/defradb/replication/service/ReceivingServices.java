@@ -18,6 +18,7 @@ import io.defradb.replication.gate.digest.HeadSets;
 import io.defradb.replication.gate.problem.Warnings;
 import io.defradb.replication.job.antientropy.HeadExchange;
 import io.defradb.replication.job.antientropy.HeadReports;
+import io.defradb.replication.job.reconcile.Occasion;
 import io.defradb.replication.job.retention.DocumentReturns;
 import io.defradb.replication.job.retention.FetchFilter;
 import io.defradb.replication.job.retention.KeptHistory;
@@ -107,7 +108,15 @@ final class ReceivingServices implements ConnectionListener, AutoCloseable {
                 database, () -> views.rules().admission(), views.scopes(), host.id(), did),
             fieldKeys);
     returns =
-        new DocumentReturns(host, database, context.served().retention(), this::fetchAll, workers);
+        new DocumentReturns(
+            host,
+            database,
+            context.served().retention(),
+            this::fetchAll,
+            () ->
+                host.connectedPeers()
+                    .forEach(peer -> transport.reconcilers.note(peer, Occasion.DOUBT)),
+            workers);
     database.useEvictedWrites(new ReturnsForWrites(returns));
     filter = new FetchFilter(returns, warnings, context.clock(), FetchFilter.Source.COMPARISON);
     pullFilter = new FetchFilter(returns, warnings, context.clock(), FetchFilter.Source.PULL);

@@ -7,8 +7,8 @@ public enum Occasion {
   /** The peer has connected, and has the head exchange. */
   IDENTIFIED(Question.HEADS),
   /**
-   * The peer can be checked, or a commit has returned, or one side has removed a collection, or a
-   * new flow may have ended what the last check has found.
+   * The peer can be checked, or a commit or a lost state has returned, or one side has removed a
+   * collection, or a new flow may have ended what the last check has found.
    */
   DOUBT(Question.CHECK),
   /** The peer has changed a document whose withheld write may hide that change. */

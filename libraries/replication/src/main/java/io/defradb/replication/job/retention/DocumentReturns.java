@@ -37,9 +37,16 @@ import java.util.function.Consumer;
  * store. Thread-safe.
  *
  * @param fetcher fetches documents whatever their age
+ * @param checkPeers requests a check. A state that the keepers have lost can return from another
+ *     node, and only a check then returns it to them, or reports that they still lack it
  */
 public record DocumentReturns(
-    Host host, Database database, Retention retention, DocumentFetcher fetcher, Executor workers) {
+    Host host,
+    Database database,
+    Retention retention,
+    DocumentFetcher fetcher,
+    Runnable checkPeers,
+    Executor workers) {
   private static final int PEERS_MAX = 8;
 
   /** Returns the collection's keepers, the connected keepers first. */
@@ -78,7 +85,22 @@ public record DocumentReturns(
    */
   public CompletionStage<Void> bringBack(
       CollectionVersion collection, List<DocId> docIds, List<PeerAddresses> sources) {
-    return attempt(collection, docIds, sources, "", true);
+    boolean mayBeLost = !areKept(collection, docIds);
+    return attempt(collection, docIds, sources, "", true)
+        .whenComplete(
+            (done, failure) -> {
+              if (mayBeLost) {
+                checkPeers.run();
+              }
+            });
+  }
+
+  private boolean areKept(CollectionVersion collection, List<DocId> docIds) {
+    try (Transaction transaction = database.begin(true)) {
+      return docIds.stream()
+          .map(docId -> transaction.markers().of(collection.collectionId(), docId).eviction())
+          .allMatch(marker -> marker == null || marker.custody() == Eviction.Custody.KEPT);
+    }
   }
 
   /**
