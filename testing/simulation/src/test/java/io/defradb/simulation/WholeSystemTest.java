@@ -301,6 +301,18 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
+  void givenARecentDocumentThatHasReturned_whenItsKeeperDies_thenExpiredMarkersAreNotInDoubt() {
+    Simulation.Result result =
+        Simulation.run(
+            851102,
+            Catalog.parse(
+                "writes,used_documents,filters,moves,several_hubs,joins,evictions,aged_devices,fetches,erasures,sink,kills,full_disks,power_cuts,restores,dead_hubs,reinstallations,new_labels"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAWaitingChunk_whenTheHubIsRestored_thenItDoesNotFollowTheNewSnapshot() {
     Simulation.Result result =
         Simulation.run(

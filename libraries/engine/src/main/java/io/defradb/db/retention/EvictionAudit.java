@@ -12,7 +12,8 @@ import io.defradb.db.retention.keeper.ConfirmationRequest;
 import io.defradb.db.retention.marker.DocumentMarkers;
 import io.defradb.db.retention.marker.Eviction;
 import io.defradb.db.retention.marker.Eviction.Custody;
-import io.defradb.db.retention.marker.ForgottenCommits;
+import io.defradb.db.retention.policy.Forgotten;
+import io.defradb.db.retention.policy.Forgotten.Knowledge;
 import io.defradb.db.retention.policy.RetentionRecords;
 import io.defradb.db.retention.policy.RetentionRecords.Figure;
 import io.defradb.document.DocId;
@@ -47,6 +48,7 @@ public final class EvictionAudit {
   private static final Logger LOG = Loggers.get("db");
   private static final int EXAMINED_MAX = 65_536;
 
+  private static final Set<Knowledge> UNTRACED = Set.of(Knowledge.UNKNOWN, Knowledge.NEVER_SEEN);
   private static final DocId FIRST = DocumentKey.docId(new UUID(0, 0));
 
   private final Database database;
@@ -58,7 +60,9 @@ public final class EvictionAudit {
   private final long movedAt;
   private final long expiredSeq;
 
-  /** The witnesses of the failed keepers, as far as no marker names them. */
+  /**
+   * The witnesses of the failed keepers, unless they have a marker, have returned, or are erased.
+   */
   private final List<Claim> witnesses;
 
   /** The claims of the {@link ReleasedLosses}. */
@@ -110,12 +114,7 @@ public final class EvictionAudit {
     this.witnesses =
         records.witnessesOfFailed().stream()
             .filter(it -> it.seq() > expiredSeq)
-            .filter(
-                it -> {
-                  DocumentMarkers known =
-                      transaction.markers().of(collection.collectionId(), it.docId());
-                  return known.eviction() == null && !ForgottenCommits.of(known).isErased();
-                })
+            .filter(it -> UNTRACED.contains(new Forgotten(transaction, collection).of(it.docId())))
             .map(it -> new Claim(it.docId(), it.heads(), false))
             .toList();
   }
@@ -281,10 +280,8 @@ public final class EvictionAudit {
         boolean isLost =
             isFinal
                 && lacking.contains(claim)
-                && !database.read(
-                    it ->
-                        ForgottenCommits.of(it.markers().of(collectionId(), claim.docId()))
-                            .isErased());
+                && database.read(it -> new Forgotten(it, collection).of(claim.docId()))
+                    != Knowledge.ERASED;
         Custody unmarked = isLost ? Custody.LOST : Custody.KEPT;
         isOldestLost = result.getOrDefault(oldest, unmarked) == Custody.LOST;
       }
