@@ -313,6 +313,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenALostWriteOfANewDevice_whenItChangesItsHubAtOnce_thenItStillReportsTheWrite() {
+    Simulation.Result result =
+        Simulation.run(
+            860403,
+            Catalog.parse(
+                "writes,keys,filters,moves,stray_writes,protected_fields,several_hubs,fetches,power_cuts,revocations,reinstallations"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAWaitingChunk_whenTheHubIsRestored_thenItDoesNotFollowTheNewSnapshot() {
     Simulation.Result result =
         Simulation.run(

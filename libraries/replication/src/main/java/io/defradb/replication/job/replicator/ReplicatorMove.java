@@ -3,11 +3,11 @@ package io.defradb.replication.job.replicator;
 import io.defradb.db.ConflictRetry;
 import io.defradb.db.Database;
 import io.defradb.db.Transaction;
+import io.defradb.db.local.GroupedTable;
 import io.defradb.libp2p.peer.PeerAddresses;
 import io.defradb.libp2p.peer.PeerId;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -35,12 +35,8 @@ public record ReplicatorMove(Database database, Replicators replicators) {
       }
       ids.forEach(id -> SentDocuments.copy(database, snapshot.local(), from, to.id(), id));
       ReplicatorState moved = select(source, to, ids);
-      Map<String, Optional<Long>> pending = PeerEntries.PENDING.of(from).all(snapshot.local());
-      ConflictRetry.OWN.commit( // the documents keep their ages
-          database,
-          it ->
-              pending.forEach(
-                  (name, at) -> PeerEntries.PENDING.of(to.id()).put(it.local(), name, at)));
+      copy(PeerEntries.PENDING, snapshot, from, to.id()); // the documents keep their ages
+      copy(PeerEntries.LOST_WRITES, snapshot, from, to.id()); // no later push reports them again
       new ReplicatorStore(database)
           .change(
               to.id(),
@@ -50,6 +46,13 @@ public record ReplicatorMove(Database database, Replicators replicators) {
     }
     replicators.removeIf(from, ids::contains);
     SentDocuments.remove(database, from, ids);
+  }
+
+  private <V> void copy(
+      GroupedTable<PeerId, String, V> list, Transaction snapshot, PeerId from, PeerId to) {
+    Map<String, V> entries = list.of(from).all(snapshot.local());
+    ConflictRetry.OWN.commit(
+        database, it -> entries.forEach((name, value) -> list.of(to).put(it.local(), name, value)));
   }
 
   private static ReplicatorState select(ReplicatorState source, PeerAddresses to, Set<String> ids) {
