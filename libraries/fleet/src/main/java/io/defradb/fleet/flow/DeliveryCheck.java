@@ -25,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -135,12 +133,7 @@ final class DeliveryCheck {
     }
     long checked = end;
     scope.after(
-        client
-            .check(new PullRequest.Check(Bytes.EMPTY, commits))
-            .thenCompose(
-                result ->
-                    awaitErasures(result.present().cardinality() < commits.size())
-                        .thenApply(read -> result)),
+        client.check(new PullRequest.Check(Bytes.EMPTY, commits)),
         result -> {
           List<Cid> missing = new ArrayList<>();
           for (int i = 0; i < names.size(); i++) {
@@ -159,16 +152,6 @@ final class DeliveryCheck {
           load().withChecked(checked).store(database, hub);
           checkNext();
         });
-  }
-
-  /**
-   * The hub also lacks the commits of documents that it has erased. If they were queued again
-   * before the order arrived, the erasure would report them as lost.
-   */
-  private CompletionStage<?> awaitErasures(boolean isAnyMissing) {
-    return isAnyMissing
-        ? services.awaitErasureOrders(hub)
-        : CompletableFuture.completedFuture(true);
   }
 
   /**
