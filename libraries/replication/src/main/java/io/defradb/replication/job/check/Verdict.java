@@ -180,13 +180,17 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
           Kind.UNVERIFIED, "the commits may be in a removed history", Cause.REMOVED_HISTORY);
     }
     boolean isAbsent = receiver.presence == Presence.ABSENT;
-    if (isAbsent && receiver.unmarkedSeconds > 0 && sender.ageSeconds >= receiver.unmarkedSeconds) {
+    if (isAbsent && mayHaveLostMarker(sender.ageSeconds, receiver.unmarkedSeconds)) {
       return UNMARKED;
     }
     if (sender.presence == Presence.EVICTED) {
       return new Lack(Kind.LOST, "the document was evicted, and no keeper has its last changes");
     }
     return new Lack(isAbsent ? Kind.MISSING : Kind.DIFFERENT, "");
+  }
+
+  private static boolean mayHaveLostMarker(long ageSeconds, long unmarkedSeconds) {
+    return unmarkedSeconds > 0 && ageSeconds >= unmarkedSeconds;
   }
 
   private static Lack underway(long ageSeconds) {
@@ -241,7 +245,7 @@ record Verdict(Own own, Inquiry.State theirs, @Nullable Lack there, @Nullable La
    */
   Verdict withAgeOf(Inquiry.State other, long unmarkedSeconds) {
     boolean isOld =
-        other.ageSeconds() >= unmarkedSeconds
+        mayHaveLostMarker(other.ageSeconds(), unmarkedSeconds)
             && Set.copyOf(other.heads()).equals(Set.copyOf(theirs.heads()));
     return isOld ? new Verdict(own, theirs, there, UNMARKED) : this;
   }
