@@ -12,6 +12,7 @@ import io.defradb.multiformats.Bytes;
 import io.defradb.multiformats.Cid;
 import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.Sharing;
+import io.defradb.replication.gate.changes.CheckResult;
 import io.defradb.replication.gate.changes.PullRequest;
 import io.defradb.replication.gate.scope.Scopes;
 import io.defradb.replication.job.replicator.PushProgress;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -133,7 +136,7 @@ final class DeliveryCheck {
     }
     long checked = end;
     scope.after(
-        client.check(new PullRequest.Check(Bytes.EMPTY, commits)),
+        client.check(new PullRequest.Check(Bytes.EMPTY, commits)).thenCompose(this::awaitErasures),
         result -> {
           List<Cid> missing = new ArrayList<>();
           for (int i = 0; i < names.size(); i++) {
@@ -152,6 +155,16 @@ final class DeliveryCheck {
           load().withChecked(checked).store(database, hub);
           checkNext();
         });
+  }
+
+  /**
+   * The hub also lacks the commits of documents that it has erased. If they were queued again
+   * before the order arrived, the erasure would report them as lost.
+   */
+  private CompletionStage<CheckResult> awaitErasures(CheckResult result) {
+    return result.mayHaveErased()
+        ? services.awaitErasureOrders(hub).thenApply(read -> result)
+        : CompletableFuture.completedFuture(result);
   }
 
   /**

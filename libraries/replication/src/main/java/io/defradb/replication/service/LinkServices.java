@@ -259,6 +259,11 @@ public final class LinkServices {
     return transport.protocols;
   }
 
+  /** See {@link ErasureExchange#awaitOrders}. */
+  public CompletionStage<?> awaitErasureOrders(PeerId peer) {
+    return pushing.erasure.awaitOrders(peer);
+  }
+
   /** See {@link ErasureExchange#catchUpAfterRestore}. */
   public void catchUpAfterRestore() {
     pushing.erasure.catchUpAfterRestore();

@@ -1,6 +1,7 @@
 package io.defradb.replication.gate.changes;
 
 import io.defradb.db.Transaction;
+import io.defradb.db.erasure.ErasureRecords;
 import io.defradb.db.log.ByteSink;
 import io.defradb.db.log.ByteSource;
 import io.defradb.db.log.LogReader;
@@ -19,9 +20,15 @@ import java.util.List;
  * @param position the end of the server's log
  * @param present the indexes of the commits that the server has
  * @param copies the other hubs that have the requested collections up to the requested position
+ * @param mayHaveErased whether the server lacks some of the commits and has orders to erase
  */
 public record CheckResult(
-    Bytes instance, boolean hasPosition, Bytes position, BitSet present, List<Copy> copies) {
+    Bytes instance,
+    boolean hasPosition,
+    Bytes position,
+    BitSet present,
+    List<Copy> copies,
+    boolean mayHaveErased) {
   /** Names a hub by its peer ID. It has the commits as long as its log contains the position. */
   public record Copy(String hub, Bytes position) {}
 
@@ -54,15 +61,20 @@ public record CheckResult(
         request.position().isEmpty() || seq > 0,
         LogPosition.after(log.newestSeq(), log),
         present,
-        copies);
+        copies,
+        present.cardinality() < request.commits().size()
+            && !new ErasureRecords(transaction.local()).orders().isEmpty());
   }
 
   Bytes encode() {
     var out = new ByteSink().prefixed(instance).octet(hasPosition ? 1 : 0).prefixed(position);
     out.prefixed(Bytes.wrap(present.toByteArray()));
-    if (!copies.isEmpty()) {
+    if (!copies.isEmpty() || mayHaveErased) {
       out.varint(copies.size());
       copies.forEach(copy -> out.text(copy.hub).prefixed(copy.position));
+    }
+    if (mayHaveErased) {
+      out.octet(1);
     }
     return Bytes.wrap(out.toBytes());
   }
@@ -73,6 +85,7 @@ public record CheckResult(
         in.octet() == 1,
         in.prefixed(),
         BitSet.valueOf(in.prefixed().toArray()),
-        in.isAtEnd() ? List.of() : in.list(it -> new Copy(it.text(), it.prefixed())));
+        in.isAtEnd() ? List.of() : in.list(it -> new Copy(it.text(), it.prefixed())),
+        !in.isAtEnd() && in.octet() == 1);
   }
 }
