@@ -176,6 +176,25 @@ class FleetErasureTest {
   }
 
   @Test
+  void givenAnOfflineAuthor_whenItsHubErasesItsDocumentAndRestarts_thenNoLossIsReported() {
+    otherHub.kill();
+    DocId bob = createBob(north);
+    fleet.await("it is delivered", () -> north.replication().account().isEmpty());
+    north.kill();
+    String order = erase(hub, bob);
+    fleet.await(
+        "the hub has removed its commits",
+        () -> hub.erasures().status(order).nodes().get(0).state() == State.CONFIRMED);
+    hub.kill();
+
+    List.of(hub, north).forEach(SimulatedMember::start);
+    fleet.await("the device has erased it", () -> count(north) == 1);
+    fleet.run(Duration.ofSeconds(20));
+
+    assertThat(north.replication().account().entries()).isEmpty();
+  }
+
+  @Test
   void givenADevice_thenItCannotOrderAnErasure() {
     assertThatThrownBy(() -> erase(north)).hasMessageContaining("only a hub");
     assertThat(count(north)).isOne();
