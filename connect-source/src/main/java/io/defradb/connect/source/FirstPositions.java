@@ -88,6 +88,13 @@ final class FirstPositions {
     return refusal == null && withoutOffset.contains(partition);
   }
 
+  /** Returns the kept positions, at which the partitions without an offset would resume. */
+  List<SourceOffset> positions() {
+    Map<SourcePartition, SourceOffset> kept = marks.positions();
+    kept.keySet().removeIf(it -> !keeps(it));
+    return List.copyOf(kept.values());
+  }
+
   /** Stores the positions of the partitions that have just become ready for streaming. */
   void storeNew(FeedStreams streams) throws InterruptedException {
     if (starting.isEmpty()) {

@@ -154,11 +154,12 @@ final class ProgressReporter {
               .min()
               .orElse(feed.newest());
     }
+    List<SourceOffset> resumed = new ArrayList<>(committed.values());
+    if (!resumed.isEmpty()) { // otherwise unsentSeq precedes the kept positions
+      resumed.addAll(firstPositions.positions());
+    }
     // A node that was copied back rejects a position beyond its end, and the report with it.
-    List<SourceOffset> valid =
-        committed.values().stream()
-            .filter(it -> !ResumePlan.isSuperseded(it, derivedFeeds))
-            .toList();
-    return feedRetention.renew(feed.id(), valid, unsentSeq, report);
+    resumed.removeIf(it -> ResumePlan.isSuperseded(it, derivedFeeds));
+    return feedRetention.renew(feed.id(), resumed, unsentSeq, report);
   }
 }

@@ -118,6 +118,29 @@ class FirstPositionsTest extends SourceOnNode {
     awaitColumn("n", "1", "2");
   }
 
+  /**
+   * A restart reads all collections from the lowest position, so a hub must not evict beyond it.
+   */
+  @Test
+  void givenAnEmptyCollectionBesideABusyOne_whenRestarted_thenTheLeaseBeginsAtItsPosition()
+      throws InterruptedException {
+    addSchema("type $TEmpty { n: Int }");
+    startWithOneDocument("collection.include.list=$T,$TEmpty");
+    awaitColumn("n", "1");
+    turnUntil(this::isSnapshotCompleted);
+    long kept = call("GET", "/changes/info", "").path("newestSeq").asLong();
+    create(2);
+    awaitColumn("n", "1", "2");
+
+    source.kill();
+    source.turn();
+
+    assertThat(call("GET", "/changes/consumers", ""))
+        .filteredOn(it -> it.path("name").asText().startsWith(name + "-"))
+        .extracting(it -> it.path("seq").asLong())
+        .containsExactly(kept);
+  }
+
   private void startWithOneDocument(String more) {
     addSchema("type $T { n: Int }");
     create(1);
