@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.lang.management.ManagementFactory;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import javax.management.JMException;
@@ -130,9 +131,11 @@ class FirstPositionsTest extends SourceOnNode {
     turnUntil(this::isSnapshotCompleted);
     long kept = call("GET", "/changes/info", "").path("newestSeq").asLong();
     create(2);
-    awaitColumn("n", "1", "2");
+    var stored = source.offsets().entrySet().iterator().next();
+    Map<String, Object> further = new HashMap<>(stored.getValue());
+    further.put("seq", kept + 1);
 
-    source.kill();
+    source.alterOffsets(Map.of(stored.getKey(), further));
     source.turn();
 
     assertThat(call("GET", "/changes/consumers", ""))
