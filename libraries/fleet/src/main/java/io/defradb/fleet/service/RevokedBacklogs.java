@@ -15,13 +15,16 @@ import io.defradb.fleet.hub.RegisteredDevice;
 import io.defradb.fleet.signed.Member;
 import io.defradb.fleet.state.FleetState;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps in this hub's account what the last reports of revoked members had as undelivered. Its
@@ -45,7 +48,39 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
             || (!state.isHub(revoked.peer())
                 && member.membership.presences(state, revoked.peer()).isEmpty());
     Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report);
-    return account -> recordLoss(report, hasBacklog, isGone, account);
+    List<PendingDocuments> backlog = hasBacklog ? backlog(revoked, report) : List.of();
+    long total = hasBacklog ? report.backlog() : 0;
+    return store -> recordLoss(report.account(), backlog, total, isGone, store);
+  }
+
+  /**
+   * Returns the parts of a reported backlog. The sample of a part is the document of the newest own
+   * write if that write decides on the loss, because other members can deliver the other documents.
+   */
+  private List<PendingDocuments> backlog(Member revoked, MemberReport report) {
+    MemberAccount account = report.account();
+    if (account == null) {
+      return List.of();
+    }
+    Map<String, DocId> newest = new HashMap<>();
+    Optional.ofNullable(account.mark()).stream()
+        .flatMap(mark -> mark.commits().stream())
+        .filter(it -> it.reason().equals(NewestCommit.PENDING))
+        .forEach(it -> newest.put(it.collection(), it.docId()));
+    return account.pending().stream()
+        .map(
+            part ->
+                isLarge(revoked, part)
+                    ? part
+                    : new PendingDocuments(
+                        part.collection(),
+                        part.count(),
+                        newest.getOrDefault(part.collection(), part.sample())))
+        .toList();
+  }
+
+  private boolean isLarge(Member revoked, PendingDocuments part) {
+    return !state.isHub(revoked.peer()) && part.count() > IN_FLIGHT_MAX;
   }
 
   /**
@@ -54,8 +89,8 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
    */
   private Predicate<PendingDocuments> goneBacklogs(Member revoked, MemberReport report) {
     ReportMark mark = Optional.ofNullable(report.account()).map(MemberAccount::mark).orElse(null);
-    boolean isHub = state.isHub(revoked.peer());
-    if (mark == null || (isHub && !state.description().orElseThrow().peers().isEmpty())) {
+    if (mark == null
+        || (state.isHub(revoked.peer()) && !state.description().orElseThrow().peers().isEmpty())) {
       return part -> true;
     }
     Set<String> absent =
@@ -63,18 +98,18 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
             .filter(it -> it.reason().equals(NewestCommit.PENDING))
             .map(NewestCommit::collection)
             .collect(Collectors.toSet());
-    return part -> absent.contains(part.collection()) || (!isHub && part.count() > IN_FLIGHT_MAX);
+    return part -> absent.contains(part.collection()) || isLarge(revoked, part);
   }
 
   private static void recordLoss(
-      MemberReport report,
-      boolean hasBacklog,
+      @Nullable MemberAccount account,
+      List<PendingDocuments> backlog,
+      long total,
       Predicate<PendingDocuments> isGone,
       NoticeStore store) {
-    long unnamed = hasBacklog ? report.backlog() : 0;
-    MemberAccount account = report.account();
+    long unnamed = total;
     if (account != null) {
-      for (PendingDocuments part : hasBacklog ? account.pending() : List.<PendingDocuments>of()) {
+      for (PendingDocuments part : backlog) {
         if (isGone.test(part)) {
           store.add(
               Notice.REVOKED_BACKLOG, part.collection(), part.count(), List.of(part.sample()));
@@ -110,7 +145,7 @@ record RevokedBacklogs(FleetMember member, FleetState state) {
       MemberAccount account = report == null ? null : report.account();
       if (report != null && account != null) {
         Predicate<PendingDocuments> isGone = goneBacklogs(revoked, report);
-        for (PendingDocuments part : account.pending()) {
+        for (PendingDocuments part : backlog(revoked, report)) {
           if (isGone.test(part)) {
             lost.add(part.sample().text());
           } else {
