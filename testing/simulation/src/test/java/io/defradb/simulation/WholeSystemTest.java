@@ -220,6 +220,18 @@ class WholeSystemTest {
   }
 
   @Test
+  @Tag("long")
+  void givenADeadHubsBacklog_whenItsDevicesSendTheirsAgain_thenTheLossNamesItsOwnWrite() {
+    Simulation.Result result =
+        Simulation.run(
+            890717,
+            Catalog.parse(
+                "writes,new_key,filters,moves,protected_fields,several_hubs,narrower_flows,evictions,aged_devices,one_accident,partitions,dead_hubs,new_labels"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenARevokedDevice_whenItsBacklogArrivesThroughTheOtherHub_thenTheLossEnds() {
     Simulation.Result result =
         Simulation.run(
