@@ -336,6 +336,17 @@ class WholeSystemTest {
   }
 
   @Test
+  void givenARestoredHubsOnlyLostWrite_whenADeviceReturnsIt_thenNoLossIsReported() {
+    Simulation.Result result =
+        Simulation.run(
+            900366,
+            Catalog.parse(
+                "source,writes,filters,stray_writes,several_hubs,joins,evictions,cuts,erasures,sink,one_accident,partitions,slow_links,restores,lake,task_kills,hub_switches,new_topics,compactions,lost_tails"));
+
+    assertThat(result.failure()).isNull();
+  }
+
+  @Test
   void givenAWaitingChunk_whenTheHubIsRestored_thenItDoesNotFollowTheNewSnapshot() {
     Simulation.Result result =
         Simulation.run(

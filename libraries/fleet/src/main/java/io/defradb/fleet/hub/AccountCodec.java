@@ -78,7 +78,10 @@ final class AccountCodec {
         .put("r", commit.reason())
         .put("c", commit.collection())
         .put("d", commit.docId().text())
-        .put("i", Bytes.wrap(commit.cid().toBytes()));
+        .put("i", Bytes.wrap(commit.cid().toBytes()))
+        .put(
+            "h",
+            unlessEmpty(commit.ownHeads().stream().map(it -> Bytes.wrap(it.toBytes())).toList()));
   }
 
   private static Fields encode(PendingDocuments pending) {
@@ -142,7 +145,11 @@ final class AccountCodec {
         printable(fields.text("r"), LABEL_LENGTH_MAX),
         printable(fields.text("c"), NAME_LENGTH_MAX),
         new DocId(printable(fields.text("d"), LABEL_LENGTH_MAX)),
-        Cid.fromBytes(fields.bytes("i").unsafeArray()));
+        Cid.fromBytes(fields.bytes("i").unsafeArray()),
+        fields.list("h", Bytes.class).stream()
+            .limit(NewestCommit.HEADS_MAX)
+            .map(it -> Cid.fromBytes(it.unsafeArray()))
+            .toList());
   }
 
   private static PendingDocuments decodePending(Fields fields) {

@@ -60,6 +60,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
   final Reporter reporter;
   final LinkServices links;
   private final MemberAcknowledgements acknowledgements;
+  private final RestoredAccount restored;
   private final StatusView view;
   private final ReportRefresh refresh;
   private final LateContacts lateContacts;
@@ -94,7 +95,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
             records, store, membership.registry(), rootKey, links.clock(), links.random());
     flows = new Flows(links, this::queueUpdate);
     follower = new DescriptionFollower(records, store, links, flows, rollout);
-    var restored = new RestoredAccount(store, links.accounting());
+    restored = new RestoredAccount(store, links.accounting());
     hello =
         new HelloProtocol(
             membership,
@@ -305,6 +306,7 @@ final class FleetMember implements ConnectionListener, AutoCloseable {
     asHub.ifPresent(state -> exchange.watchCongestion());
     asHub.ifPresent(state -> exchange.setDelays(new HubDelays(state, membership, null)::ofDevice));
     exchange.update();
+    restored.subtractReturned();
     if (asHub.isEmpty() && updates.isIdle() && reporter.isSettled()) {
       onUpdate.run();
       return;

@@ -9,6 +9,7 @@ import io.defradb.db.account.NewestCommit;
 import io.defradb.db.account.Notice;
 import io.defradb.db.account.NoticeStore;
 import io.defradb.db.account.PendingDocuments;
+import io.defradb.db.log.LogEntry;
 import io.defradb.document.DocId;
 import io.defradb.fleet.MemberAccount;
 import io.defradb.fleet.MemberReport;
@@ -17,7 +18,10 @@ import io.defradb.fleet.peer.ReportMarks;
 import io.defradb.fleet.signed.Fields;
 import io.defradb.fleet.state.FleetStore;
 import io.defradb.multiformats.Bytes;
+import io.defradb.multiformats.Cid;
+import io.defradb.replication.LoggedCollection;
 import io.defradb.replication.job.account.Accounting;
+import io.defradb.schema.CollectionVersion;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -33,11 +37,17 @@ final class RestoredAccount implements ReportMarks {
   private final Accounting accounting;
   private volatile long number;
 
+  /** The commits that are the only loss in their collections. Another member may return them. */
+  private List<Cid> missing = List.of();
+
   /** Loads the number of the last marked report. */
   RestoredAccount(FleetStore store, Accounting accounting) {
     this.store = store;
     this.accounting = accounting;
-    number = store.list(FleetStore.Table.MARK).stream().mapToLong(it -> it.number("n")).sum();
+    for (Fields mark : store.list(FleetStore.Table.MARK)) {
+      number = mark.number("n");
+      missing = mark.list("i", String.class).stream().map(Cid::fromText).toList();
+    }
   }
 
   @Override
@@ -62,9 +72,10 @@ final class RestoredAccount implements ReportMarks {
         report.problems(), report.notes(), account.with(new ReportMark(number, commits)));
   }
 
-  private static List<FleetStore.Change> toChanges(long next) {
-    return List.of(
-        new FleetStore.Change(FleetStore.Table.MARK, Bytes.EMPTY, new Fields().put("n", next)));
+  private List<FleetStore.Change> toChanges(long next) {
+    Fields mark =
+        new Fields().put("n", next).put("i", missing.stream().map(Cid::toString).toList());
+    return List.of(new FleetStore.Change(FleetStore.Table.MARK, Bytes.EMPTY, mark));
   }
 
   @Override
@@ -83,8 +94,58 @@ final class RestoredAccount implements ReportMarks {
               .forEach(entry -> keep(entry, now, new NoticeStore(transaction)));
           lost.forEach(commit -> recordLoss(commit, last, now, transaction));
         });
+    missing =
+        store
+            .database()
+            .read(
+                it ->
+                    lost.stream()
+                        .filter(commit -> isOnlyLoss(commit, lost, it))
+                        .map(NewestCommit::cid)
+                        .toList());
     store.write(toChanges(mark.number()));
     number = mark.number();
+  }
+
+  /** A larger loss stays, because the member that returns a commit may lack the other documents. */
+  private static boolean isOnlyLoss(
+      NewestCommit commit, List<NewestCommit> lost, Transaction transaction) {
+    return commit.reason().equals(NewestCommit.PENDING)
+        && new NoticeStore(transaction).count(Notice.RESTORED_BACKLOG, commit.collection()) == 1
+        && lost.stream().filter(it -> it.collection().equals(commit.collection())).count() == 1;
+  }
+
+  /** Ends the losses of single documents whose commits have returned. */
+  synchronized void subtractReturned() {
+    if (missing.isEmpty()) {
+      return;
+    }
+    List<Cid> settled =
+        store.database().read(it -> missing.stream().filter(cid -> isSettled(cid, it)).toList());
+    if (!settled.isEmpty()) {
+      ConflictRetry.OWN.commit(
+          store.database(),
+          it ->
+              settled.forEach(
+                  cid -> it.commits().entry(cid).ifPresent(entry -> subtract(entry, it))));
+      missing = missing.stream().filter(cid -> !settled.contains(cid)).toList();
+      store.writeUnlessFull(toChanges(number));
+    }
+  }
+
+  private static boolean isSettled(Cid commit, Transaction transaction) {
+    return transaction.commits().entry(commit).isPresent()
+        || !new NoticeStore(transaction).isShown(Notice.RESTORED_BACKLOG);
+  }
+
+  private static void subtract(LogEntry returned, Transaction transaction) {
+    DocId docId = Objects.requireNonNull(returned.docId());
+    var account = new NoticeStore(transaction);
+    transaction
+        .catalog()
+        .activeById(LoggedCollection.id(transaction, returned))
+        .map(CollectionVersion::name)
+        .ifPresent(name -> account.resolve(Notice.RESTORED_BACKLOG, name, List.of(docId)));
   }
 
   /** Adds the documents of a lost entry that the restored entry lacks. */
@@ -99,7 +160,8 @@ final class RestoredAccount implements ReportMarks {
 
   /**
    * Records the writes up to a lost commit, without as many documents as are still withheld. A
-   * backlog counts in full, because the present backlog can consist of other writes.
+   * backlog whose own heads are unknown counts in full, because the present backlog can consist of
+   * other writes.
    */
   private static void recordLoss(
       NewestCommit commit, MemberAccount last, Account now, Transaction transaction) {
@@ -116,8 +178,14 @@ final class RestoredAccount implements ReportMarks {
                 docId -> transaction.commits().compositeHeads(docId).orElse(List.of()).isEmpty());
     List<DocId> docIds = Stream.concat(Stream.of(commit.docId()), gone).distinct().toList();
     long kept = count(now.entries(), List.of(), commit.reason(), collection);
+    long lost =
+        commit.ownHeads().isEmpty()
+            ? reported - kept
+            : commit.ownHeads().stream()
+                .filter(it -> transaction.commits().entry(it).isEmpty())
+                .count();
     new NoticeStore(transaction)
-        .add(Notice.RESTORED_BACKLOG, collection, Math.max(reported - kept, docIds.size()), docIds);
+        .add(Notice.RESTORED_BACKLOG, collection, Math.max(lost, docIds.size()), docIds);
   }
 
   private static long count(

@@ -136,7 +136,7 @@ public final class Accounting implements DeliveryProgress {
       Outbound outbound = outbound(transaction);
       for (DerivedEntry entry : derive(outbound, outbound, true)) {
         if (entry.reason() != Notice.RECEIVED_NOT_APPLIED) {
-          newestCommit(transaction, entry).ifPresent(found::add);
+          newestCommit(outbound, entry).ifPresent(found::add);
         }
       }
     }
@@ -144,28 +144,39 @@ public final class Accounting implements DeliveryProgress {
   }
 
   /** Falls back on the heads of the named documents if the last change is not an own commit. */
-  private static Optional<NewestCommit> newestCommit(Transaction transaction, DerivedEntry entry) {
-    CommitReader commits = transaction.commits();
+  private static Optional<NewestCommit> newestCommit(Outbound outbound, DerivedEntry entry) {
+    Transaction transaction = outbound.transaction;
+    boolean listsHeads =
+        entry.reason() == Notice.REVOKED
+            && outbound.destinations.kind() == Destinations.Kind.HUB
+            && entry.count() == entry.docIds().size();
+    List<Cid> heads =
+        listsHeads
+            ? ownHeads(transaction, entry).map(it -> Objects.requireNonNull(it.cid())).toList()
+            : List.of();
     String reason =
         entry.reason() == Notice.REVOKED ? NewestCommit.PENDING : entry.reason().label();
     return transaction
         .log()
         .entry(entry.lastSeq())
         .filter(OwnCommits::isOwn)
-        .or(
-            () ->
-                entry.docIds().stream()
-                    .flatMap(docId -> commits.compositeHeads(docId).orElse(List.of()).stream())
-                    .flatMap(head -> commits.entry(head).stream())
-                    .filter(OwnCommits::isOwn)
-                    .max(Comparator.comparingLong(LogEntry::seq)))
+        .or(() -> ownHeads(transaction, entry).max(Comparator.comparingLong(LogEntry::seq)))
         .map(
             it ->
                 new NewestCommit(
                     reason,
                     entry.collection(),
                     Objects.requireNonNull(it.docId()),
-                    Objects.requireNonNull(it.cid())));
+                    Objects.requireNonNull(it.cid()),
+                    heads.size() <= NewestCommit.HEADS_MAX ? heads : List.of()));
+  }
+
+  private static Stream<LogEntry> ownHeads(Transaction transaction, DerivedEntry entry) {
+    CommitReader commits = transaction.commits();
+    return entry.docIds().stream()
+        .flatMap(docId -> commits.compositeHeads(docId).orElse(List.of()).stream())
+        .flatMap(head -> commits.entry(head).stream())
+        .filter(OwnCommits::isOwn);
   }
 
   /** Returns the part of the account that concerns each replicator, by the ID of its peer. */
