@@ -3,7 +3,7 @@ PREFIX ?= $(HOME)/.local
 path ?= .
 slower = echo "Nodes will start more slowly: Java made no archive of loaded classes" >&2
 
-.PHONY: build program test newer-jdk dist packages libraries images install uninstall tls-certs clean
+.PHONY: build program test dist packages libraries images install uninstall tls-certs clean
 
 build: program
 	@bin/defradb --prepare || $(slower)
@@ -14,21 +14,15 @@ program:
 test:
 	mvn -B verify
 
-newer-jdk:
-	@version=$$("$$JAVA_HOME/bin/java" -version 2>&1 | sed -n 's/.* version "\([0-9]*\).*/\1/p'); \
-	[ "$${version:-0}" -ge 25 ] || { \
-	  echo "packages need JAVA_HOME to name a JDK 25 or newer, such as that of https://adoptium.net" >&2; \
-	  exit 1; }
-
 # The files of a release, in tools/distribution/target/packages. docs/contributing.md explains the variables.
-dist: newer-jdk
+dist:
 	@rm -rf tools/distribution/target/packages
 	@$(MAKE) --no-print-directory packages
 	@$(MAKE) --no-print-directory libraries
 	@ls -lh tools/distribution/target/packages
 
 # Packages with a Java runtime of their own, for this machine or for the platform of the folder jmods.
-packages: newer-jdk
+packages:
 	@tools/distribution/src/release/packages "$(jmods)" "$(requests)" "$(archives)"
 
 # The connectors, defradb-compare, and the libraries with their sources and Javadoc. With Node.js, the adapter for RxDB, too.

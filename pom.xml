@@ -52,6 +52,7 @@
   </modules>
 
   <properties>
+    <!-- The libraries and connectors run in other people's JVMs, and released programs use Java 17. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -80,17 +81,17 @@
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <dbus-java.version>5.2.2</dbus-java.version>
-    <duckdb.version>2.0.0.1</duckdb.version>
-    <endive.version>1.1.0</endive.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
+    <duckdb.version>2.0.1.0</duckdb.version>
+    <endive.version>1.3.1</endive.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <graphiql.version>2.4.7</graphiql.version>
-    <graphql-java.version>26.0</graphql-java.version>
+    <graphql-java.version>26.2</graphql-java.version>
     <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
     <hadoop.version>3.5.0</hadoop.version>
     <iceberg.version>1.12.0</iceberg.version>
     <jackson.version>2.23.1</jackson.version>
-    <jackson-3.version>3.1.9</jackson-3.version>
+    <jackson-3.version>3.3.1</jackson-3.version>
     <jna.version>5.19.1</jna.version>
     <jspecify.version>1.0.1</jspecify.version>
     <kafka-rocksdb.version>10.1.3</kafka-rocksdb.version>
@@ -101,19 +102,19 @@
     <mock-oauth2-server.version>6.0.2</mock-oauth2-server.version>
     <moquette.version>0.17</moquette.version>
     <netty.version>4.2.22.Final</netty.version>
-    <nimbus-jose.version>10.11.1</nimbus-jose.version>
+    <nimbus-jose.version>10.11.2</nimbus-jose.version>
     <paho.version>1.2.5</paho.version>
     <papaparse.version>5.5.3</papaparse.version>
     <parquet.version>1.17.1</parquet.version>
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.15</postgresql.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <react.version>18.3.1</react.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <secp256k1.version>0.23.0</secp256k1.version>
     <slf4j.version>2.0.20</slf4j.version>
     <jmx-exporter.version>1.0.1</jmx-exporter.version>
-    <json-schema-validator.version>1.5.6</json-schema-validator.version>
+    <json-schema-validator.version>3.0.9</json-schema-validator.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.2.1</spring-boot-4.version>
@@ -122,15 +123,15 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.4.1</awaitility.version>
-    <axe.version>4.11.1</axe.version>
+    <axe.version>4.14.1</axe.version>
     <debezium.version>3.5.0.Final</debezium.version>
     <groovy.version>4.0.27</groovy.version>
     <h2.version>2.6.260</h2.version>
     <hibernate.version>7.1.0.Final</hibernate.version>
     <mongo-kafka.version>2.0.1</mongo-kafka.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <jmh.version>1.37</jmh.version>
-    <jnats.version>2.26.4</jnats.version>
+    <jnats.version>2.27.0</jnats.version>
     <objectbox.version>5.1.0</objectbox.version>
     <sqlite.version>3.55.0.0</sqlite.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -147,8 +148,8 @@
     <errorprone.errors>-Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:EqualsIncompatibleType:ERROR -Xep:FallThrough:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:LockNotBeforeTry:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:ModifiedButNotUsed:ERROR -Xep:ModifyCollectionInEnhancedForLoop:ERROR -Xep:NarrowCalculation:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:ObjectToString:ERROR -Xep:StreamResourceLeak:ERROR -Xep:StringCaseLocaleUsage:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:WaitNotInLoop:ERROR</errorprone.errors>
     <!-- Checks that only warn are costly and fail no build, so only the profile release runs them. -->
     <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
-    <errorprone.version>2.42.0</errorprone.version>
-    <google-java-format.version>1.28.0</google-java-format.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
     <nullaway.version>0.14.4</nullaway.version>
 
     <!-- Golden vectors: a folder laid beside the checkout wins over the small set in the repository. -->
@@ -539,6 +540,13 @@
         <groupId>io.nats</groupId>
         <artifactId>jnats</artifactId>
         <version>${jnats.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- The node brings these classes in another edition of Bouncy Castle. -->
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.eclipse.paho</groupId>
@@ -756,12 +764,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -799,7 +807,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -862,7 +870,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
           <executions>
             <execution>
               <id>sources</id>
@@ -899,9 +907,14 @@
           </executions>
         </plugin>
         <plugin>
+          <groupId>io.github.ascopes</groupId>
+          <artifactId>protobuf-maven-plugin</artifactId>
+          <version>5.1.14</version>
+        </plugin>
+        <plugin>
           <groupId>org.moditect</groupId>
           <artifactId>moditect-maven-plugin</artifactId>
-          <version>1.2.2.Final</version>
+          <version>1.3.0.Final</version>
         </plugin>
         <plugin>
           <groupId>org.vafer</groupId>
@@ -937,17 +950,17 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.7.0</version>
+          <version>2.11.1</version>
         </plugin>
         <plugin>
           <groupId>io.github.git-commit-id</groupId>
           <artifactId>git-commit-id-maven-plugin</artifactId>
-          <version>9.0.2</version>
+          <version>10.1.1</version>
           <configuration>
             <abbrevLength>8</abbrevLength>
             <dateFormat>yyyy-MM-dd'T'HH:mm:ss'Z'</dateFormat>
@@ -978,6 +991,32 @@
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>build-tools</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>The build needs JDK 25 or newer. Install it, or set JAVA_HOME.</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                  <message>The build needs Maven 3.10 or newer.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Programs load every jar in these folders, so no jar of an earlier version may stay. -->
         <groupId>org.apache.maven.plugins</groupId>
@@ -1212,16 +1251,6 @@
         <argLine></argLine>
         <test>LongFuzz</test>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-      </properties>
-    </profile>
-    <profile>
-      <!-- A newer JDK needs a newer formatter, which JDK 17 cannot run; both write the same. -->
-      <id>newer-jdk</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <google-java-format.version>1.33.0</google-java-format.version>
       </properties>
     </profile>
   </profiles>

@@ -24,11 +24,7 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 17
-          cache: maven
+      - uses: ./.github/actions/build-tools
       - run: sudo apt-get update && sudo apt-get install -y mosquitto mosquitto-clients
       - run: mvn -B -ntp verify
 
@@ -45,10 +41,7 @@ jobs:
         shell: bash
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
+      - uses: ./.github/actions/build-tools
       - run: >
           mvn -q -B -ntp org.codehaus.mojo:versions-maven-plugin:2.21.0:set
           "-DnewVersion=${GITHUB_REF_NAME#v}" -DprocessAllModules -DgenerateBackupPoms=false
@@ -91,10 +84,7 @@ jobs:
     runs-on: ubuntu-24.04
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with:
-          distribution: temurin
-          java-version: 25
+      - uses: ./.github/actions/build-tools
       - run: >
           mvn -q -B -ntp org.codehaus.mojo:versions-maven-plugin:2.21.0:set
           "-DnewVersion=${GITHUB_REF_NAME#v}" -DprocessAllModules -DgenerateBackupPoms=false

@@ -22,16 +22,10 @@ jobs:
         with:
           # This part builds the released nodes from the history.
           fetch-depth: ${{ inputs.part == 'releases' && '0' || '1' }}
-      - uses: actions/setup-java@v5
+      - uses: ./.github/actions/build-tools
+      - uses: actions/setup-python@v6
         with:
-          distribution: temurin
-          # The last version builds. The tests of the packages use the other.
-          java-version: |
-            25
-            17
-          cache: maven
-      - name: Let the tests find the newer JDK
-        run: sudo mkdir -p /usr/lib/jvm && sudo ln -sfn "$JAVA_HOME_25_X64" /usr/lib/jvm/jdk-25
+          python-version-file: .python-version
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -14,8 +14,6 @@
 
   <properties>
     <module.name>defradb.sourcehub</module.name>
-    <generated>${project.build.directory}/generated-sources/protobuf</generated>
-    <protoc.platform>linux-x86_64</protoc.platform>
   </properties>
 
   <dependencies>
@@ -64,70 +62,18 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>protoc</id>
-            <phase>initialize</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>com.google.protobuf</groupId>
-                  <artifactId>protoc</artifactId>
-                  <version>${protobuf.version}</version>
-                  <type>exe</type>
-                  <classifier>${protoc.platform}</classifier>
-                  <destFileName>protoc-${protobuf.version}.exe</destFileName>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- The maintained plugin for protoc needs Maven 3.9. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>protoc</id>
-            <phase>generate-sources</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <property name="protoc" location="${project.build.directory}/protoc-${protobuf.version}.exe"/>
-                <chmod file="${protoc}" perm="u+x"/>
-                <mkdir dir="${generated}"/>
-                <apply executable="${protoc}" dir="${project.basedir}/src/main/proto" dest="${generated}" relative="true" parallel="true" failonerror="true" skipemptyfilesets="true">
-                  <arg value="--java_out=lite:${generated}"/>
-                  <srcfile/>
-                  <fileset dir="${project.basedir}/src/main/proto" includes="*.proto"/>
-                  <mergemapper to="io/defradb/sourcehub/wire/Acp.java"/>
-                </apply>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>build-helper-maven-plugin</artifactId>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
         <executions>
           <execution>
             <goals>
-              <goal>add-source</goal>
+              <goal>generate</goal>
             </goals>
             <configuration>
-              <sources>
-                <source>${generated}</source>
-              </sources>
+              <protoc>${protobuf.version}</protoc>
+              <liteOnly>true</liteOnly>
+              <ignoreProjectDependencies>true</ignoreProjectDependencies>
+              <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
             </configuration>
           </execution>
         </executions>
@@ -158,54 +104,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>protoc-linux-arm64</id>
-      <activation>
-        <os>
-          <name>linux</name>
-          <arch>aarch64</arch>
-        </os>
-      </activation>
-      <properties>
-        <protoc.platform>linux-aarch_64</protoc.platform>
-      </properties>
-    </profile>
-    <profile>
-      <id>protoc-macos-x64</id>
-      <activation>
-        <os>
-          <family>mac</family>
-          <arch>x86_64</arch>
-        </os>
-      </activation>
-      <properties>
-        <protoc.platform>osx-x86_64</protoc.platform>
-      </properties>
-    </profile>
-    <profile>
-      <id>protoc-macos-arm64</id>
-      <activation>
-        <os>
-          <family>mac</family>
-          <arch>aarch64</arch>
-        </os>
-      </activation>
-      <properties>
-        <protoc.platform>osx-aarch_64</protoc.platform>
-      </properties>
-    </profile>
-    <profile>
-      <id>protoc-windows</id>
-      <activation>
-        <os>
-          <family>windows</family>
-        </os>
-      </activation>
-      <properties>
-        <protoc.platform>windows-x86_64</protoc.platform>
-      </properties>
-    </profile>
-  </profiles>
 </project>

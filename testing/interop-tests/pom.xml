@@ -307,6 +307,8 @@
         <!-- No dependency: the tests need the jar alone, and a copy reads no POM. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+        <!-- Later versions read the POM of the copied jar, which cannot be resolved. -->
+        <version>3.9.0</version>
         <executions>
           <execution>
             <id>debezium-scripting</id>

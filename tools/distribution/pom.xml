@@ -108,7 +108,7 @@
     </profile>
 
     <profile>
-      <!-- make packages: with JDK 25 or newer. -->
+      <!-- make packages -->
       <id>dist</id>
       <activation>
         <property>

@@ -33,7 +33,7 @@
       <plugin>
         <!-- java -cp 'target/classes:target/dependency/*' Inspections FOLDER ADDRESS -->
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <phase>package</phase>

@@ -76,7 +76,7 @@ export class Election {
 
   /** Ends the wait for the lock and returns true if the leader does not respond. */
   private async watch(ended: AbortSignal, term: AbortController): Promise<boolean> {
-    for (this.missed = 0; this.missed < MISSED_MAX; ) {
+    for (this.missed = 0; this.missed < MISSED_MAX;) {
       this.missed++;
       this.ping();
       this.watched = new AbortController();

@@ -24,7 +24,7 @@ export function checkpointBefore(time: number): RxStorageDefaultCheckpoint {
 
 /** Returns the documents that RxDB has written after a checkpoint, or else all documents. */
 export async function* pagesOf(instance: Instance, after?: RxStorageDefaultCheckpoint, size = 500) {
-  for (let checkpoint = after, count = size; count === size; ) {
+  for (let checkpoint = after, count = size; count === size;) {
     const page = await getChangedDocumentsSince(instance, size, checkpoint);
     count = page.documents.length;
     if (count > 0) {

@@ -118,7 +118,7 @@ export class Pull {
         const loaded = this.outdated();
         await this.loadSnapshots(loaded);
         let page = await this.read({});
-        for (const end = page?.newestSeq ?? 0; page && page.lastSeq < end && this.isBehind; ) {
+        for (const end = page?.newestSeq ?? 0; page && page.lastSeq < end && this.isBehind;) {
           page = await this.read({});
         }
         if (ageOf(this.recheckedAt) >= recheckMs) {

@@ -68,7 +68,7 @@ export class Download {
   /** Ends early, because a peer that lacks the known commits sends whole histories. */
   private async read(stream: Stream): Promise<void> {
     for await (const message of messages(stream)) {
-      for (const from = new Reader(message); from.left > 0; ) {
+      for (const from = new Reader(message); from.left > 0;) {
         this.add(from.bytes());
       }
       await this.dropStored();

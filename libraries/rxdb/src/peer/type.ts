@@ -117,7 +117,7 @@ function typeOf(description: Definition, all: Definition[]): Type {
     }
   }
   const versions: Type["versions"] = [];
-  for (let next: Definition | undefined = description; next && versions.length < all.length; ) {
+  for (let next: Definition | undefined = description; next && versions.length < all.length;) {
     versions.push({ id: next.version.VersionID, fields: next.schema.Fields.map((it) => it.Name) });
     const source: string | undefined = next.version.Sources[0]?.SourceCollectionID;
     next = all.find((it) => it.version.VersionID === source);

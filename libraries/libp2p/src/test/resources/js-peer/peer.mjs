@@ -5,29 +5,23 @@
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 
-Promise.withResolvers ??= function () { // Node 20 has none
-  let resolve, reject
-  const promise = new Promise((yes, no) => { resolve = yes; reject = no })
-  return { promise, resolve, reject }
-}
-
-const { createLibp2p } = await import('libp2p')
-const { tcp } = await import('@libp2p/tcp')
-const { webSockets } = await import('@libp2p/websockets')
-const { mdns } = await import('@libp2p/mdns')
-const { noise } = await import('@chainsafe/libp2p-noise')
-const { yamux } = await import('@chainsafe/libp2p-yamux')
-const { identify, identifyPush } = await import('@libp2p/identify')
-const { ping } = await import('@libp2p/ping')
-const { gossipsub } = await import('@chainsafe/libp2p-gossipsub')
-const { kadDHT, passthroughMapper } = await import('@libp2p/kad-dht')
-const { circuitRelayTransport, circuitRelayServer } = await import('@libp2p/circuit-relay-v2')
-const { dcutr } = await import('@libp2p/dcutr')
-const { autoNAT } = await import('@libp2p/autonat')
-const { Netmask } = await import('netmask')
-const { generateKeyPair } = await import('@libp2p/crypto/keys')
-const { multiaddr } = await import('@multiformats/multiaddr')
-const { peerIdFromString } = await import('@libp2p/peer-id')
+import { createLibp2p } from 'libp2p'
+import { tcp } from '@libp2p/tcp'
+import { webSockets } from '@libp2p/websockets'
+import { mdns } from '@libp2p/mdns'
+import { noise } from '@chainsafe/libp2p-noise'
+import { yamux } from '@chainsafe/libp2p-yamux'
+import { identify, identifyPush } from '@libp2p/identify'
+import { ping } from '@libp2p/ping'
+import { gossipsub } from '@chainsafe/libp2p-gossipsub'
+import { kadDHT, passthroughMapper } from '@libp2p/kad-dht'
+import { circuitRelayTransport, circuitRelayServer } from '@libp2p/circuit-relay-v2'
+import { dcutr } from '@libp2p/dcutr'
+import { autoNAT } from '@libp2p/autonat'
+import { Netmask } from 'netmask'
+import { generateKeyPair } from '@libp2p/crypto/keys'
+import { multiaddr } from '@multiformats/multiaddr'
+import { peerIdFromString } from '@libp2p/peer-id'
 
 // Tests use addresses for documentation as public ones.
 const contains = Netmask.prototype.contains

@@ -1,16 +1,10 @@
 // One side of a measured stream, by js-libp2p: `receive` listens, `send ADDRESS MEGABYTES ROUNDS` dials.
-Promise.withResolvers ??= function () { // Node 20 has none
-  let resolve, reject
-  const promise = new Promise((yes, no) => { resolve = yes; reject = no })
-  return { promise, resolve, reject }
-}
-
-const { createLibp2p } = await import('libp2p')
-const { tcp } = await import('@libp2p/tcp')
-const { noise } = await import('@chainsafe/libp2p-noise')
-const { yamux } = await import('@chainsafe/libp2p-yamux')
-const { identify } = await import('@libp2p/identify')
-const { multiaddr } = await import('@multiformats/multiaddr')
+import { createLibp2p } from 'libp2p'
+import { tcp } from '@libp2p/tcp'
+import { noise } from '@chainsafe/libp2p-noise'
+import { yamux } from '@chainsafe/libp2p-yamux'
+import { identify } from '@libp2p/identify'
+import { multiaddr } from '@multiformats/multiaddr'
 
 const PROTOCOL = '/rate/1.0.0'
 const [role, address, megabytes, rounds] = process.argv.slice(2)

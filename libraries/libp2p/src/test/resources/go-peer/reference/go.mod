@@ -1,6 +1,6 @@
 module defradb.io/interop-peer
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/libp2p/go-libp2p v0.41.1

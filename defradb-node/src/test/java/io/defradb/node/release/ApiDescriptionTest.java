@@ -6,9 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import io.defradb.node.DefraNode;
 import io.defradb.node.testing.TestNodes;
 import io.swagger.v3.parser.OpenAPIV3Parser;
@@ -196,7 +197,7 @@ class ApiDescriptionTest {
     String type = answer.headers().firstValue("Content-Type").orElse("");
     JsonNode described = content.path(type).path("schema");
     assertThat(described.isObject()).as("%s answers %s", exchange, type).isTrue();
-    assertThat(schema(described).validate(JSON.readTree(answer.body())))
+    assertThat(schema(described).validate(answer.body(), InputFormat.JSON))
         .as("%s: %s", exchange, answer.body())
         .isEmpty();
   }
@@ -205,11 +206,11 @@ class ApiDescriptionTest {
    * Returns the schema with its references. OpenAPI's {@code nullable} becomes a further type in
    * JSON Schema.
    */
-  private JsonSchema schema(JsonNode described) {
+  private Schema schema(JsonNode described) {
     ObjectNode whole = described.deepCopy();
     whole.set("components", document.path("components").deepCopy());
     nullable(whole);
-    return JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V4).getSchema(whole);
+    return SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_4).getSchema(whole.toString());
   }
 
   private static void nullable(JsonNode schema) {

@@ -128,7 +128,7 @@ final class FilterRanges {
       Map<Integer, Bound> bounds, int sign, Expression.Field field, Bound bound) {
     Bound known = bounds.get(field.index());
     if (known == null
-        || sign * ValueOrder.of(field.valueKind()).compare(bound.value(), known.value()) > 0) {
+        || Integer.signum(ValueOrder.of(field.valueKind()).compare(bound.value(), known.value())) == sign) {
       bounds.put(field.index(), bound);
     }
   }

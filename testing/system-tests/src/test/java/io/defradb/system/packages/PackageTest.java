@@ -233,14 +233,11 @@ class PackageTest {
     }
   }
 
-  /** Makes a package, or skips the test if there is no JDK for that. */
   private static Path create(String name, int requests, String... options) throws Exception {
-    Optional<Path> jdk = NewerJdk.find();
-    assumeThat(jdk).as("a JDK 25 or newer, in JAVA_HOME or /usr/lib/jvm").isPresent();
     var command =
         new ArrayList<>(
             List.of(
-                jdk.orElseThrow().resolve("bin/java").toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 CHECKOUT.resolve("tools/distribution/target/classes")
                     + File.pathSeparator

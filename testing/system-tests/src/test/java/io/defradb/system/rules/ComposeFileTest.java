@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.networknt.schema.JsonSchema;
-import com.networknt.schema.JsonSchemaFactory;
-import com.networknt.schema.SpecVersion;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SpecificationVersion;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -60,17 +61,17 @@ class ComposeFileTest {
 
   @Test
   void theFileIsOneOfTheComposeSpecification() throws IOException {
-    JsonSchema schema;
+    Schema schema;
     try (InputStream text =
         ComposeFileTest.class.getResourceAsStream("/compose/compose-spec.json")) {
       ObjectNode specification = (ObjectNode) JSON.readTree(text);
       specification.remove("$id"); // relative to an address that the file does not contain
-      schema = JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V7).getSchema(specification);
+      schema = SchemaRegistry.withDefaultDialect(SpecificationVersion.DRAFT_7).getSchema(specification.toString());
     }
     Map<String, Object> compose = compose();
-    assertThat(schema.validate(JSON.valueToTree(compose))).isEmpty();
+    assertThat(schema.validate(JSON.writeValueAsString(compose), InputFormat.JSON)).isEmpty();
     compose.put("servces", Map.of());
-    assertThat(schema.validate(JSON.valueToTree(compose))).as("a wrong word is seen").isNotEmpty();
+    assertThat(schema.validate(JSON.writeValueAsString(compose), InputFormat.JSON)).as("a wrong word is seen").isNotEmpty();
   }
 
   @Test
